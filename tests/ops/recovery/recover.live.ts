@@ -78,13 +78,21 @@ describe("the recovery of a swarm, with real engines", () => {
   });
 
   it("refuses to choose if the lost managers come back together and have a quorum of their own", async () => {
-    await Promise.all(["m1", "m2"].map((name) => engines.start(name)));
-    await until("the old swarm", () => engines.run("m1", "docker node ls >/dev/null 2>&1 && echo yes || true"));
-    const refused = await recover(names).catch(String);
-    expect(refused).to.match(/^OperationError: m[12] and m3 have a quorum in different swarms\. Nothing was changed\./);
-    const members = names.map((name) => engines.run(name, "docker info --format '{{.Swarm.LocalNodeState}}'"));
-    expect(await Promise.all(members)).to.deep.equal(["active", "active", "active"]);
-    for (const name of ["m1", "m2"]) await engines.stop(name);
+    const lost = ["m1", "m2"];
+    const states = (): Promise<string[]> =>
+      Promise.all(names.map((name) => engines.run(name, "docker info --format '{{.Swarm.LocalNodeState}}'")));
+    try {
+      await Promise.all(lost.map((name) => engines.start(name)));
+      // a manager answers for the swarm before its own agent has registered, and is "pending" until then
+      await until("all managers to be active", async () => (await states()).every((state) => state === "active"));
+      await until("the old swarm", () => engines.run("m1", "docker node ls >/dev/null"));
+      expect(await recover(names).catch(String)).to.match(
+        /^OperationError: m[12] and m3 have a quorum in different swarms\. Nothing was changed\./,
+      );
+      expect(await states()).to.deep.equal(["active", "active", "active"]);
+    } finally {
+      for (const name of lost) await engines.stop(name);
+    }
   });
 
   it("lets one that comes back with the old raft group leave it, so that it can join again", async () => {
