@@ -21,13 +21,13 @@ plain() { sed 's/#.*//; s/[[:space:]]//g; /^$/d' "$1"; }
 
 test_recipe() {
   local stock=yes
-  expect "recipe: kinds" "debian engine go image stock-debian stock-go stock-image suite wheel" "$(grep -v '^#' recipe.txt | sed '/^$/d' | cut -d'|' -f1 | tr -d ' ' | sort -u | paste -sd' ')"
+  expect "recipe: kinds" "debian engine go image stock-debian stock-go stock-image stock-script suite wheel" "$(grep -v '^#' recipe.txt | sed '/^$/d' | cut -d'|' -f1 | tr -d ' ' | sort -u | paste -sd' ')"
   expect "recipe: one suite" 1 "$(rows suite | wc -l)"
   expect "recipe: 8 columns a program" "" "$(rows go | awk -F'|' 'NF != 8')"
   expect "recipe: 6 columns an image" "" "$(rows image | awk -F'|' 'NF != 6')"
   expect "recipe: 6 columns a Debian package" "" "$(rows debian | awk -F'|' 'NF != 6')"
   expect "recipe: 6 columns an engine" "" "$(rows engine | awk -F'|' 'NF != 6')"
-  expect "recipe: names are unique" "" "$({ rows engine; rows go; rows wheel; rows debian; rows image; } | cut -d'|' -f1,2 | sed 's/^stock-//' | sort | uniq -d)"
+  expect "recipe: names are unique" "" "$({ rows engine; rows go; rows wheel; rows debian; rows script; rows image; } | cut -d'|' -f1,2 | sed 's/^stock-//' | sort | uniq -d)"
   local name module version sum release package patch base programs references one
   while IFS='|' read -r _ name module version sum package _ patch; do
     matches "$name: version" 'v[0-9]+\.[0-9]+\.[0-9]+' "$version"
@@ -50,7 +50,7 @@ test_recipe() {
   done < <(rows engine)
   while IFS='|' read -r _ name base programs references _; do
     matches "$name: base" 'busybox|scratch' "$base"
-    for one in ${programs//,/ }; do expect "$name: $one is built" 1 "$({ rows go "${one%%=*}"; rows wheel "${one%%=*}"; rows debian "${one%%=*}"; } | wc -l)"; done
+    for one in ${programs//,/ }; do expect "$name: $one is built" 1 "$({ rows go "${one%%=*}"; rows wheel "${one%%=*}"; rows debian "${one%%=*}"; rows script "${one%%=*}"; } | wc -l)"; done
     for one in ${references//,/ }; do matches "$name: $one has repository and tag" '[a-z]+/[a-z-]+:v?[0-9][0-9.]*' "$one"; done
   done < <(rows image)
   expect "recipe: references are unique" "" "$(rows image | cut -d'|' -f5 | tr ',' '\n' | tr -d ' ' | sort | uniq -d)"

@@ -17,7 +17,15 @@ import { registryCacheOnCluster } from "./registry-cache";
 const cluster = new LabStack("lab", labConfiguration());
 const port = 7000;
 
-/** A web server behind a TCP port: it answers with its name and the addresses it sees. */
+/** Answers each UDP packet with its content. */
+const echo = "const s = dgram.createSocket('udp4', (m, from) => s.send(m, from.port, from.address)).bind(7)";
+
+/** Sends a UDP packet, and prints the answer. It accepts one only from the address that it has sent to. */
+const askEcho = (address: string): string => `const s = dgram.createSocket("udp4", (m) => console.log(String(m)));
+s.connect(${port}, "${address}", () => s.send("an echo"));
+setTimeout(() => s.close(), 5000);`;
+
+/** A web server behind a TCP port, which answers with its name, and an echo behind a UDP port. */
 const compose = (name: string): string => `
 services:
   web:
@@ -30,6 +38,16 @@ services:
         traefik.tcp.routers.raw.entrypoints: raw
         traefik.tcp.routers.raw.rule: HostSNI(\`*\`)
         traefik.tcp.services.raw.loadbalancer.server.port: "80"
+  echo:
+    image: swarm/node:20
+    command: ["--eval", "${echo}"]
+    init: true
+    networks: [proxy]
+    deploy:
+      labels:
+        traefik.enable: "true"
+        traefik.udp.routers.echo.entrypoints: echo
+        traefik.udp.services.echo.loadbalancer.server.port: "7"
 networks:
   proxy: {name: proxy, external: true}
 `;
@@ -46,12 +64,16 @@ describe("what services need, on the lab", () => {
   httpsOnCluster(cluster);
   namesOnCluster(cluster);
 
-  it("publishes a port without a failed request, and only to the networks that the setting names", async () => {
-    const { demoUrl = "", ingressAddress } = await cluster.outputs();
+  it("publishes a TCP and a UDP port without a failed request, and only to the networks that the setting names", async () => {
+    const { demoUrl = "", ingressAddress = "" } = await cluster.outputs();
     const file = join(mkdtempSync(join(tmpdir(), "swarm-services-")), "raw.yml");
     const url = `http://${ingressAddress}:${port}/`;
     const request = async (): Promise<RunResult> =>
       run(["lab/lab", "client", ..."curl --silent --show-error --max-time 10".split(" "), url], { deadlineMinutes: 1 });
+    const hasEcho = async (): Promise<boolean> => {
+      const client = ["lab/lab", "client", process.execPath, "--eval", askEcho(ingressAddress)];
+      return (await run(client, { deadlineMinutes: 1 })).stdout === "an echo\n";
+    };
     const deploy = async (name: string): Promise<void> => {
       writeFileSync(file, compose(name));
       const { seconds } = await swarmctl(cluster, "stack", "deploy", file, "--stack=lab");
@@ -63,7 +85,7 @@ describe("what services need, on the lab", () => {
     };
     const publish = async (cidr: string): Promise<void> => {
       cluster.editConfig((config) => {
-        config["swarm:publish"] = { raw: { port, cidrs: [cidr] } };
+        config["swarm:publish"] = { raw: { port, cidrs: [cidr] }, echo: { port, protocol: "udp", cidrs: [cidr] } };
       });
       const { seconds } = await cluster.up();
       say(`port ${port} is open to ${cidr}: up: ${Math.round(seconds)} s`);
@@ -73,9 +95,11 @@ describe("what services need, on the lab", () => {
     await deploy("first");
     await swarmctl(cluster, "stack", "diff", file, "--stack=lab");
     await deploy("second");
+    await secondsUntil("an answer over UDP", 5, hasEcho);
     await publish("172.24.4.1/32");
     // Neutron tells its agents about the new rules after it has answered
     await secondsUntil("the firewall to close the port", 2, async () => /timed out/i.test(await refusal(request())));
+    await secondsUntil("the firewall to close the UDP port", 2, async () => !(await hasEcho()));
     expect((await swarmctl(cluster, "stack", "ls", "--stack=lab")).stdout).to.match(/^raw /m);
     await swarmctl(cluster, "stack", "rm", "raw", "--yes", "--stack=lab");
     const { access } = await cluster.outputs();

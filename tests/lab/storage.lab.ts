@@ -1,13 +1,16 @@
+import { cpSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect } from "chai";
+import { quote } from "../../ops/connection/quote";
 import { listDiskSnapshots } from "../../ops/recovery/data-disks";
 import { configureBackup } from "./support/backup";
 import { secondsUntil } from "./support/faults";
 import { cloud } from "./support/lab";
 import { onManager, onWorker } from "./support/on-manager";
 import { powerOn } from "./support/power";
-import { refusal, say } from "./support/run";
+import { logFolder, refusal, root, say } from "./support/run";
 import { labConfiguration, LabStack } from "./support/stack";
-import { endWithCluster, startOnNewCloud, reportFailures } from "./support/suite";
+import { buildStockImages, endWithCluster, startOnNewCloud, reportFailures } from "./support/suite";
 import { swarmctl } from "./support/swarmctl";
 
 const db = { zone: "az1", min: 1, max: 1 };
@@ -28,12 +31,22 @@ describe("data disks on the lab", () => {
   before(() => {
     process.env["LAB_VOLUMES"] = "yes";
   });
+  buildStockImages();
   startOnNewCloud();
 
   const onDisk = async (script: string): Promise<string> => onWorker(await cluster.outputs(), worker, script);
   const rows = async (): Promise<number> => Number(await onDisk("grep -c row /srv/data/rows"));
   const gigabytes = async (): Promise<number> =>
     Number(await onDisk("df --output=size -BM /srv/data | tail -n 1 | tr -dc 0-9")) / 1024;
+  /** Runs SQL in the database of examples/postgres, as its README does. */
+  const sql = async (statement: string): Promise<string> => {
+    const psql = "docker exec $(docker ps -q -f name=postgres_db) psql -U postgres --tuples-only --no-align";
+    return (await onDisk(`${psql} --command ${quote(statement)}`)).trim();
+  };
+  const expectOrders = async (): Promise<void> => {
+    await secondsUntil("PostgreSQL to answer", 15, async () => (await sql("select 1")) === "1");
+    expect(await sql("select count(*), sum(id) from orders")).to.equal("1000|500500");
+  };
   const configure = (group: object): void => {
     cluster.editConfig((config) => {
       config["swarm:workerGroups"] = { db: group, az2: { min: 1, max: 1 } };
@@ -49,6 +62,17 @@ describe("data disks on the lab", () => {
     await onManager((await cluster.outputs()).access, writer);
     await secondsUntil("rows", 10, async () => (await rows()) > 0);
     await cluster.pulumi("preview", "--expect-no-changes");
+  });
+
+  it("hold the database of examples/postgres", async () => {
+    const folder = join(logFolder, "postgres");
+    cpSync(join(root, "examples", "postgres"), folder, { recursive: true });
+    writeFileSync(join(folder, "password.txt"), "a password\n");
+    const { seconds } = await swarmctl(cluster, "stack", "deploy", join(folder, "postgres.yml"), "--stack=lab");
+    say(`examples/postgres is deployed: ${Math.round(seconds)} s`);
+    await secondsUntil("PostgreSQL to answer", 15, async () => (await sql("select 1")) === "1");
+    await sql("create table orders as select generate_series(1, 1000) as id");
+    await expectOrders();
   });
 
   it("grow while they are in use", async () => {
@@ -67,6 +91,7 @@ describe("data disks on the lab", () => {
     const after = await rows();
     expect(after).to.be.at.least(before);
     await secondsUntil("more rows", 10, async () => (await rows()) > after);
+    await expectOrders();
   });
 
   it("are there after a reboot, before the services", async () => {
@@ -76,6 +101,7 @@ describe("data disks on the lab", () => {
     const isBack = async (): Promise<boolean> =>
       (await onDisk("cat /proc/sys/kernel/random/boot_id")) !== boot && (await rows()) > before;
     await secondsUntil("more rows", 20, isBack);
+    await expectOrders();
   });
 
   it("are restored from a snapshot, and the services continue", async () => {
@@ -85,6 +111,7 @@ describe("data disks on the lab", () => {
     const outputs = await cluster.outputs();
     await swarmctl(cluster, "backup", "run", "--stack=lab");
     await onDisk("touch /srv/data/mistake");
+    await sql("delete from orders");
     const [snapshot] = (await listDiskSnapshots(outputs, await cloud())).get(worker) ?? [];
     const { seconds } = await swarmctl(cluster, "disk", "restore", worker, snapshot?.name ?? "");
     say(`a data disk of 2 GiB is restored: ${Math.round(seconds)} s`);
@@ -93,6 +120,7 @@ describe("data disks on the lab", () => {
       .and.not.to.include("mistake");
     const after = await rows();
     await secondsUntil("more rows", 20, async () => (await rows()) > after);
+    await expectOrders();
   });
 
   it("are not destroyed by an edit", async () => {
