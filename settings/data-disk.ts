@@ -10,6 +10,12 @@ export const dataPath = "/srv/data";
 /** systemd derives the name of a mount's unit from its path. */
 export const mountUnit = `${dataPath.slice(1).replaceAll("/", "-")}.mount`;
 
+/**
+ * While a snapshot is restored, the disk begins with this text instead of its file system. So no server can mount a part
+ * of the copy, and each knows why.
+ */
+export const partialMark = "swarm-partial-restore";
+
 /** Node label with the name of the node's data disk, e.g. "db-0". Services are placed by it where their data is. */
 export const dataDiskLabel = "data-disk";
 

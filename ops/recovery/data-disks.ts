@@ -1,4 +1,4 @@
-import { hasDataDisk } from "../../settings/data-disk";
+import { hasDataDisk, partialMark } from "../../settings/data-disk";
 import type { ClusterOutputs } from "../../settings/outputs";
 import { withManager } from "../connection/managers";
 import { onNode } from "../connection/on-node";
@@ -128,8 +128,8 @@ function targetOf(
 /** Stops Docker, unmounts the disk and creates a snapshot of it, unless it has only a part of an earlier copy. */
 async function releaseDisk({ cloud, volume, snapshotName, run }: Target): Promise<void> {
   try {
-    const mount = await run([releaseScript], dockerSeconds);
-    if (mount.trim() !== "disabled") await createSnapshot(cloud, volume, snapshotName);
+    const mark = await run([releaseScript, "sh", volume], dockerSeconds);
+    if (mark.trim() !== partialMark) await createSnapshot(cloud, volume, snapshotName);
   } catch (error) {
     await run([resumeScript], dockerSeconds).catch(() => undefined);
     throw error;

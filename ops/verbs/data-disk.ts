@@ -1,4 +1,4 @@
-import { dataPath, mountUnit } from "../../settings/data-disk";
+import { dataPath, mountUnit, partialMark } from "../../settings/data-disk";
 import type { ClusterAccess } from "../../settings/outputs";
 import type { NodeSpec } from "../../settings/specs";
 import type { DockerNode } from "../connection/docker";
@@ -13,7 +13,8 @@ const scriptSeconds = 300;
 
 /**
  * Mounts a node's data disk, now and at each boot. An empty disk is formatted first; one with any content never is. If
- * the disk has grown, its file system grows too. Repeating it changes nothing.
+ * the disk has grown, its file system grows too. A disk with a part of a snapshot stays unmounted. Repeating it changes
+ * nothing.
  */
 export async function mountDataDisk(
   access: ClusterAccess,
@@ -21,18 +22,23 @@ export async function mountDataDisk(
   node: Node,
   { volume, gigabytes }: NonNullable<NodeSpec["dataDisk"]>,
 ): Promise<void> {
-  await onNode(access, manager, node, (connection) =>
+  const output = await onNode(access, manager, node, (connection) =>
     connection.run(["sudo", "sh", "-c", mountScript, "sh", volume, String(gigabytes)], {
       timeoutSeconds: scriptSeconds,
     }),
   );
+  // not an error: `swarmctl disk restore` needs the node that this update adds
+  if (output.trim() === partialMark)
+    process.stderr.write(
+      `${node.name}: the data disk is not mounted, because a restore has not finished; run \`swarmctl disk restore\` again.\n`,
+    );
 }
 
 /**
  * Arguments: the id of the volume, and its size in gigabytes (GiB, as Cinder counts).
  *
  * The path is immutable while the disk is not mounted. So a service that starts without the disk fails, and does not
- * write to the node's own disk.
+ * write to the node's own disk. Prints `partialMark` if the disk begins with it.
  */
 export const mountScript = `set -eu
 volume=$1 gigabytes=$2 path=${dataPath}
@@ -49,7 +55,7 @@ until look; do
   [ $((seconds % 30)) -ne 0 ] || echo 1 2>/dev/null >/sys/bus/pci/rescan || true
   sleep 1
 done
-content=$(wipefs --noheadings "$device")
+content=$(head -c ${partialMark.length} "$device" | grep -ax ${partialMark} || wipefs --noheadings "$device")
 [ -n "$content" ] || mkfs.ext4 -q -m 0 -L data "$device"
 case $content in *swarm-docker*) echo "Docker uses the disk of volume $volume; replace the node" >&2; exit 1 ;; esac
 if ! mountpoint -q $path; then
@@ -69,7 +75,9 @@ Where=$path
 WantedBy=multi-user.target
 END
 systemctl daemon-reload
-systemctl --quiet enable --now ${mountUnit}
+systemctl --quiet enable ${mountUnit}
+[ "$content" != ${partialMark} ] || { echo "$content"; exit; }
+systemctl start ${mountUnit}
 case $(findmnt -no FSTYPE $path) in ext*) resize2fs "$device" 2>&1 ;; esac`;
 
 /** Writes what the node holds in memory to its data disk, because its server is deleted without a shutdown. */

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 
 /**
- * What the scripts for a data disk start on a node. The files `mounted` and `enabled` are the state of the mount. With
- * a file `broken`, `dd` fails once and leaves a process that still writes.
+ * What the scripts for a data disk start on a node. The file `disk` is each volume, and the file `mounted` is the state of
+ * the mount. With a file `broken`, the copy fails once and leaves a process that still writes.
  */
 const programs = {
   mountpoint: "[ -e mounted ]",
@@ -13,14 +13,13 @@ const programs = {
   findmnt: "echo xfs",
   fsfreeze: "",
   "systemd-run": "",
-  find: "echo /dev/vdc",
-  dd: `[ ! -e broken ] || { rm broken; sleep 600 >/dev/null 2>&1 & echo $! >writer; exit 1; }`,
-  systemctl: `case "$*" in
-  *is-enabled*) [ -e enabled ] || { echo disabled; exit 1; } ;;
-  *disable*) rm -f enabled ;;
-  *enable*) touch enabled mounted ;;
-  "start srv-data.mount") touch mounted ;;
+  find: "echo disk",
+  dd: `case "$*" in
+  *skip=*) [ ! -e broken ] || { rm broken; sleep 600 >/dev/null 2>&1 & echo $! >writer; exit 1; } ;;
+  *count=*) echo files >disk ;;
+  *) cat >disk ;;
 esac`,
+  systemctl: `[ "$*" != "start srv-data.mount" ] || { grep -q files disk && touch mounted; }`,
 };
 
 /** A node with a data disk: runs the real scripts, with programs that only log their calls. */
@@ -31,7 +30,7 @@ export class DiskNode {
     writeFileSync(join(this.folder, "sudo"), `#!/bin/sh\nexec "$@"\n`, { mode: 0o755 });
     for (const [name, text] of Object.entries(programs))
       writeFileSync(join(this.folder, name), `#!/bin/sh\necho "${name} $*" >>log\n${text}\n`, { mode: 0o755 });
-    for (const file of ["mounted", "enabled"]) writeFileSync(join(this.folder, file), "");
+    for (const file of ["mounted", "disk"]) writeFileSync(join(this.folder, file), "files");
   }
 
   /** Exit code of the last command. */
@@ -57,7 +56,7 @@ export class DiskNode {
   steps(): string[] {
     const log = existsSync(join(this.folder, "log")) ? readFileSync(join(this.folder, "log"), "utf8") : "";
     writeFileSync(join(this.folder, "log"), "");
-    return log.match(/^(fsfreeze --\w+|umount|dd|systemctl (start|stop) docker)/gm) ?? [];
+    return log.match(/^(fsfreeze --\w+|umount|dd(?=.* skip=)|systemctl (start|stop) docker)/gm) ?? [];
   }
 
   breakCopy(): void {
