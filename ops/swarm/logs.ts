@@ -43,6 +43,8 @@ export type LogAccess = Pick<ClusterOutputs, "access"> & { readonly logs: NonNul
  * @throws OperationError when the manager with the store, or the store itself, does not answer.
  */
 export async function searchLogs({ access, logs }: LogAccess, search: LogSearch): Promise<StoredLine[]> {
+  // the store takes a limit of 0 for none
+  if (search.lines === 0) return [];
   const manager = access.managers.find(({ name }) => name === logs.node);
   if (manager === undefined)
     throw new OperationError(`${logs.node}: stores the logs, but is no longer a manager; run \`pulumi up\``);
@@ -59,10 +61,8 @@ export async function searchLogs({ access, logs }: LogAccess, search: LogSearch)
       timeoutSeconds: answerSeconds,
     });
     if (status !== 200) throw new OperationError(`the store on ${logs.node} answers ${status}: ${text.slice(0, 300)}`);
-    return text
-      .split("\n")
-      .filter(Boolean)
-      .map((line) => storedLine.parse(JSON.parse(line)));
+    // an agent that gets no answer sends its lines again
+    return [...new Set(text.split("\n"))].filter(Boolean).map((line) => storedLine.parse(JSON.parse(line)));
   } finally {
     ssh.close();
   }
@@ -73,13 +73,14 @@ export function logsQuery({ service, node, unit, since, lines }: LogSearch): str
   const fields = {
     ...(service === undefined ? {} : { service }),
     ...(node === undefined ? {} : { node }),
-    ...(unit === undefined ? {} : { unit: unit.includes(".") ? unit : `${unit}.service` }),
   };
   const filters = [
     `{${Object.entries(fields)
       .map(([field, value]) => `${field}=${JSON.stringify(value)}`)
       .join(",")}}`,
     ...(service === undefined && unit === undefined ? ["unit:*"] : []),
+    // lines that belong to no unit have the name of their program instead, e.g. "kernel"
+    ...(unit === undefined ? [] : [`unit:in(${JSON.stringify(unit)},${JSON.stringify(`${unit}.service`)})`]),
     ...(since === undefined ? [] : [`_time:${since.includes("T") ? ">=" : ""}${since}`]),
   ];
   const newest = `sort by (_time desc) limit ${lines}`;

@@ -83,8 +83,8 @@ function flush() {
     const [lines, positions] = [taken, JSON.stringify(state)];
     [taken, characters] = [[], 0];
     await outbox.add(lines);
-    await writeFile(`${stateFile}.new`, positions);
-    await rename(`${stateFile}.new`, stateFile);
+    // on a full disk, the old positions stay
+    await writeFile(`${stateFile}.new`, positions).then(() => rename(`${stateFile}.new`, stateFile), () => undefined);
   });
   return writing;
 }

@@ -35,7 +35,8 @@ services:
   agent:
     image: ${NODE_IMAGE}
     # For the node's own journalctl, which knows the format of the node's journal, /host looks like the root of the node, but has only what it needs.
-    entrypoint: ["sh", "-c", "ln -s usr/bin usr/lib usr/lib64 /host && exec node /agent.mjs"]
+    # The flags make Node.js free memory before it reaches the limit below.
+    entrypoint: ["sh", "-c", "ln -s usr/bin usr/lib usr/lib64 /host && exec node --max-old-space-size=64 --max-semi-space-size=2 /agent.mjs"]
     environment:
       NODE: "{{.Node.Hostname}}"
       STORE: http://logs_store:9428

@@ -21,8 +21,9 @@ const unobtrusive = { ref: false };
 export class Refused extends Error {}
 
 export class Outbox {
-  /** Oldest first. `id` is the time in milliseconds at which the batch was written. */
+  /** Oldest first. `id` is the time in milliseconds at which the batch was written. One in memory has `content` instead of `name`. */
   #batches;
+  #isFull = false;
   #folder;
   #maxBytes;
   #send;
@@ -51,21 +52,40 @@ export class Outbox {
     return this.#batches.length === 0 ? 0 : Math.max(0, Date.now() - this.#batches[0].id) / 1000;
   }
 
-  /** Writes lines to the disk. */
+  /** Writes lines to the disk. If the disk is full, keeps them in memory, and waits until the store has them. */
   async add(lines) {
     const content = await compress(`${lines.join("\n")}\n`, { level: 1 });
     const last = this.#takeSmall();
+    try {
+      await this.#write(content, lines.length, last);
+    } catch (error) {
+      if (!this.#isFull) console.error(`logs: cannot buffer lines: ${error.message}`);
+      this.#isFull = true;
+      const batch = { content, id: this.#nextId(), lines: lines.length, bytes: 0 };
+      this.#batches.push(...(last === undefined ? [] : [last]), batch);
+      while (this.#batches.includes(batch)) await sleep(idleMilliseconds);
+      return;
+    }
+    this.#isFull = false;
+    while (this.bytes > this.#maxBytes) await this.#drop("buffer");
+  }
+
+  /** @param last the batch that the lines are added to, if any. */
+  async #write(content, lines, last) {
     // gzip files can be joined (RFC 1952, section 2.2)
     const whole = last === undefined ? content : Buffer.concat([await readFile(join(this.#folder, last.name)), content]);
-    const id = last?.id ?? Math.max(Date.now(), (this.#batches.at(-1)?.id ?? 0) + 1);
-    const count = lines.length + (last?.lines ?? 0);
+    const id = last?.id ?? this.#nextId();
+    const count = lines + (last?.lines ?? 0);
     const name = `${id}-${count}.gz`;
     const draft = join(this.#folder, "draft");
     await writeFile(draft, whole);
     await rename(draft, join(this.#folder, name));
     if (last !== undefined) await rm(join(this.#folder, last.name), { force: true });
     this.#batches.push({ name, id, lines: count, bytes: whole.length });
-    while (this.bytes > this.#maxBytes) await this.#drop("buffer");
+  }
+
+  #nextId() {
+    return Math.max(Date.now(), (this.#batches.at(-1)?.id ?? 0) + 1);
   }
 
   /** Takes the newest batch out of the list if another one fits in. The first one may be on its way to the store. */
@@ -82,7 +102,7 @@ export class Outbox {
 
   async #remove(batch) {
     this.#batches = this.#batches.filter((one) => one !== batch);
-    await rm(join(this.#folder, batch.name), { force: true });
+    if (batch.name !== undefined) await rm(join(this.#folder, batch.name), { force: true });
   }
 
   /** Delivers batches, and tries again while the store is away. */
@@ -95,7 +115,7 @@ export class Outbox {
         continue;
       }
       try {
-        await this.#send(await readFile(join(this.#folder, batch.name)));
+        await this.#send(batch.content ?? await readFile(join(this.#folder, batch.name)));
         await this.#remove(batch);
         if (isAway) console.log("logs: the store answers again");
         isAway = false;

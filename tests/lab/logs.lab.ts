@@ -68,7 +68,7 @@ describe("the logs on the lab", () => {
     await sleep((awaySeconds - 60) * 1000);
     await onManager(access, `docker unpause ${store}`, { name });
     const isWhole = async (service: string, last: number): Promise<boolean> =>
-      new Set(await search(service)).size === last;
+      (await search(service)).join() === numbers(last).join();
     await secondsUntil("the lines of the service that is gone", 10, async () => isWhole("gone", 5));
     await secondsUntil("all numbers", 10, async () => isWhole("long", awaySeconds + 60));
   });

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
@@ -66,6 +66,16 @@ describe("the outbox of the logs", () => {
     void next.keepDelivering();
     await until("the delivery", () => next.bytes === 0);
     expect(sent).to.equal(`${lines.join("\n")}\n`);
+  });
+
+  it("delivers lines that it cannot write, in order, and lets their reader wait for that", async () => {
+    let sent = "";
+    const outbox = make((text) => (sent += text));
+    for (const line of ["1", "2"]) await outbox.add([line]);
+    mkdirSync(join(folder, "draft"));
+    const adding = outbox.add(["3"]).then(() => sent);
+    void outbox.keepDelivering();
+    expect(await adding).to.equal("1\n2\n3\n");
   });
 
   it("drops what the store refuses, and continues", async () => {

@@ -21,7 +21,7 @@ describe("a search in the logs", () => {
     [{ node: worker, since: "2026-01-31T00:00:00Z" }, `{node="${worker}"} unit:* _time:>=2026-01-31T00:00:00Z`],
     [
       { node: worker, unit: "docker", since: "2026-01-31T12:00:00Z" },
-      `{node="${worker}",unit="docker.service"} _time:>=2026-01-31T12:00:00Z`,
+      `{node="${worker}"} unit:in("docker","docker.service") _time:>=2026-01-31T12:00:00Z`,
     ],
     [{ service: 'a"}' }, '{service="a\\"}"}'],
   ] as const;
@@ -74,6 +74,11 @@ describe("swarmctl logs, with a store", () => {
       `2026-01-31T12:00:00Z ${worker} shop_web.1.x | hello\n2026-01-31T12:00:00Z ${worker} shop_web.1.x | again\n`,
     ]);
     expect(asked.at(-1)).to.include(`swarm:a-password {service="shop_web",node="${worker}"} _time:1h | `);
+  });
+
+  it("does not ask the store for no lines", async () => {
+    const before = asked.length;
+    expect([(await run(["shop_web", "--tail=0"])).stdout, asked.length]).to.deep.equal(["", before]);
   });
 
   it("asks the nodes if the store does not answer, and says so", async () => {
