@@ -2,18 +2,20 @@ import * as pulumi from "@pulumi/pulumi";
 import { parseDocument } from "yaml";
 import { proxyVariables } from "../cloudinit/proxy";
 import type { DnsSettings } from "../settings/dns";
+import { cloudAccess } from "../settings/specs";
 import type { TlsSettings } from "../settings/tls";
 import { deriveFromVaultKey } from "../settings/vault";
 import { readCompose, renderCompose } from "./compose";
 import { serviceProgram } from "./service-program";
 import { Stack } from "./stack";
 import type { StackContext } from "./stack-context";
+import { createSwarmCommand } from "./swarm-command";
 import { vaultName } from "./vault";
 import type { Vault } from "./vault-servers";
 
 /**
- * The service that gets certificates by ACME and from the cluster's Vault. Deploy it after Traefik, which passes on the
- * authority's questions: each one that gets no answer counts against the authority's limits.
+ * The service that gets certificates by ACME and from the cluster's Vault. Deploy it after Traefik, the ingress address
+ * and its DNS names: each question of the authority that gets no answer counts against the authority's limits.
  *
  * @param vault the cluster's Vault. Required with `tls.vault`.
  */
@@ -30,12 +32,23 @@ export function createIssuerStack(
     hmacKey,
     dnsHook,
     dnsKey: dns === undefined ? undefined : spec.secrets.dnsKey,
+    ...(dns === undefined || dns.server !== undefined ? {} : { designate: grantZone(name, dns.zone, opts) }),
     proxy: spec.settings.proxy && proxyVariables(spec.settings.proxy),
     ...(tls.vault === undefined || vault === undefined ? {} : { vault: accessTo(vault) }),
   };
   const compose = issuerCompose(readCompose("tls-acme"), tls, dns, image("node"));
   const issuer = pulumi.jsonStringify(secrets);
   return new Stack(name, { ...shared, stack: "tls-acme", compose, secrets: { SWARM_SECRET_TLS_ISSUER: issuer } }, opts);
+}
+
+/** The issuer's access to a zone in Designate; secret. It is a command for the same reason as `storeKeys` of Vault. */
+function grantZone(name: string, zone: string, opts: pulumi.CustomResourceOptions): pulumi.Output<object> {
+  return createSwarmCommand(
+    `${name}-designate`,
+    { create: "grant-zone", delete: "revoke-zone", spec: { name, zone }, secretOutput: true },
+    // Keystone cannot change a credential. The issuer uses the old one until it is updated.
+    pulumi.mergeOptions(opts, { replaceOnChanges: ["*"] }),
+  ).stdout.apply((text) => cloudAccess.parse(JSON.parse(text)));
 }
 
 /** The issuer's access to Vault (ops/tls/vault-order.ts). It cannot do more there than get these certificates. */
@@ -63,7 +76,7 @@ function issuerCompose(
   const compose = parseDocument(renderCompose(text, { IMAGE: image }));
   const { names = [], email, directory, accountId, caCertificates } = acme ?? {};
   compose.setIn(["configs", "issuer", "content"], issuerProgram());
-  const zone = dns && { zone: dns.zone, server: dns.server };
+  const zone = dns?.server && { zone: dns.zone, server: dns.server };
   const settings = { names, email, directory, accountId, dns: zone, vaultNames: vault?.names };
   compose.setIn(["configs", "account", "content"], JSON.stringify(settings));
   if (caCertificates !== undefined) {
@@ -79,7 +92,10 @@ function issuerCompose(
   return compose.toString({ lineWidth: 0 });
 }
 
-/** The program of the issuer, without a library for uploads of files, which takes a quarter of the space. */
+/**
+ * The program of the issuer. It leaves out a library for uploads of files, and uses the ES modules of the others, whose
+ * unused parts can be left out too. Each saves a quarter of the space.
+ */
 export function issuerProgram(): string {
-  return serviceProgram("tls/issuer.ts", { alias: { "form-data": "node:stream" } });
+  return serviceProgram("tls/issuer.ts", { alias: { "form-data": "node:stream" }, mainFields: ["module", "main"] });
 }

@@ -8,7 +8,10 @@ import { buildSync, type BuildOptions } from "esbuild";
  * @param path the program in ops/, e.g. "recovery/agent.ts".
  * @param options parts to leave out: a config of the swarm may have 500 kB with older engines.
  */
-export function serviceProgram(path: string, options: Pick<BuildOptions, "external" | "alias"> = {}): string {
+export function serviceProgram(
+  path: string,
+  options: Pick<BuildOptions, "external" | "alias" | "mainFields"> = {},
+): string {
   const { outputFiles } = buildSync({
     entryPoints: [join(__dirname, "..", "ops", path)],
     bundle: true,

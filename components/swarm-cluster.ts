@@ -82,10 +82,10 @@ export class SwarmCluster extends pulumi.ComponentResource {
     const later = { ...context, shared: { ...context.shared, access } };
     const order = { ...swarm, traefik, managers, workers };
     const vault = createVault(later, order, child);
-    const services = createOtherStacks(later, { ...order, vault }, child);
+    const edge = [holder, ...ingress.ready, ...names].filter(isPresent);
+    const services = createOtherStacks(later, { ...order, vault, edge }, child);
     const stacks = [traefik, https, vault?.stack, ...services].filter(isPresent);
     const deployments = [...stacks.map(({ deployment }) => deployment), vault?.configuration];
-    const edge = [holder, ...ingress.ready, ...names];
     const reserve = stopped.map(({ server }) => server);
     this.parts = [...joined.parts, ...edge, ...workers, ...reserve, ...overlay.networks, ...deployments].filter(
       isPresent,

@@ -46,7 +46,11 @@ export function createTraefikStack(
  */
 export function createOtherStacks(
   context: StackContext,
-  order: StackOrder & { readonly vault: Vault | undefined },
+  order: StackOrder & {
+    readonly vault: Vault | undefined;
+    /** Registered when clients reach Traefik by the ingress address and its names. */
+    readonly edge: readonly pulumi.Resource[];
+  },
   child: ChildOptions,
 ): Stack[] {
   const { settings, secrets } = context.spec;
@@ -79,7 +83,7 @@ export function createOtherStacks(
     );
   const { tls } = settings;
   if (tls !== undefined && issuedNames(tls).length > 0) {
-    const dependsOn = [traefik, ...managers, ...(tls.vault === undefined ? [] : vault)];
+    const dependsOn = [traefik, ...managers, ...order.edge, ...(tls.vault === undefined ? [] : vault)];
     stacks.push(createIssuerStack(name("tls-acme"), { tls, vault: order.vault }, context, child({ dependsOn })));
   }
   if (settings.demo) stacks.push(createDemoStack(name("demo"), context, child({ dependsOn: [traefik, ...workers] })));

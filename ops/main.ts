@@ -6,6 +6,7 @@ import {
   autolockResult,
   autolockSpec,
   certificatesVariable,
+  cloudAccess,
   dnsKeyVariable,
   dnsRecordSpec,
   ingressSpec,
@@ -22,6 +23,7 @@ import {
   swarmSpec,
   vaultKeysVariable,
   vaultSpec,
+  zoneSpec,
   type DnsRecordSpec,
 } from "../settings/specs";
 import { withManager } from "./connection/managers";
@@ -31,10 +33,11 @@ import { BusyError, LockedError, messageOf, OperationError } from "./errors";
 import { OpenStack } from "./openstack/client";
 import { listSnapshots, removeCopies, removeSnapshots } from "./openstack/disk-snapshots";
 import { removeSecret, storeSecret } from "./openstack/stored-secret";
+import { grantZone, revokeZone } from "./openstack/zone-access";
 import { runMain } from "./run-main";
 import { unlockForUpdate } from "./stack-state/locks";
 import { deployStack, removeStack } from "./swarm/deploy-stack";
-import { logInServices } from "./swarm/registry-logins";
+import { givenLogins, logInServices } from "./swarm/registry-logins";
 import { giveCertificates } from "./tls/give-certificates";
 import { judgePreview, previewTable } from "./update/preview";
 import { imageTag } from "./update/program";
@@ -84,8 +87,10 @@ const verbs: Readonly<Record<string, Verb>> = {
       process.env[registriesVariable] === undefined ? {} : readJson(process.env, registriesVariable, registryLogins),
     ),
   "remove-stack": async () => removeStack(readAccess(process.env), readSpec(stackSpec)),
-  "log-in-services": async () =>
-    logInServices(readAccess(process.env), readJson(process.env, registriesVariable, registryLogins)),
+  "log-in-services": async () => {
+    const logins = readJson(process.env, registriesVariable, registryLogins);
+    return JSON.stringify(await logInServices(readAccess(process.env), logins, lastOutput(process.env, givenLogins)));
+  },
   "give-certificates": async () => {
     const certificates = readText(process.env, certificatesVariable);
     const secret = readText(process.env, sealingVariable);
@@ -120,6 +125,14 @@ const verbs: Readonly<Record<string, Verb>> = {
   "remove-secret": async () => {
     const stored = lastOutput(process.env, storedSecret);
     if (stored !== undefined) await removeSecret(process.env, stored, say);
+  },
+  "grant-zone": async () => {
+    const { name, zone } = readSpec(zoneSpec);
+    return JSON.stringify(await grantZone(process.env, name, zone));
+  },
+  "revoke-zone": async () => {
+    const access = lastOutput(process.env, cloudAccess);
+    if (access !== undefined) await revokeZone(process.env, access, say);
   },
   "init-vault": async () => JSON.stringify(await onVault(initializeVault)),
   "configure-vault": async () => onVault(configureVault),

@@ -177,17 +177,22 @@ export const vaultKeysVariable = "SWARM_SECRET_VAULT_KEYS";
 export const storedTextSpec = z.object({ name: z.string() });
 export const storedTextVariable = "SWARM_SECRET_TEXT";
 
-/** Output of `store-secret`; secret. */
-export const storedSecret = z.object({
-  /** Id of the secret in Barbican. */
-  id: z.string(),
-  /** URL of its text. */
+/** What a service of the swarm needs to use one thing of the cloud; secret. */
+export const cloudAccess = z.object({
+  /** URL of the thing. */
   url: z.string(),
   /** URL of Keystone, with its version. */
   authUrl: z.string(),
-  /** An application credential that can read only this text. */
+  /** An application credential that can use only this URL. */
   credential: z.object({ id: z.string(), secret: z.string() }),
 });
+export type CloudAccess = z.output<typeof cloudAccess>;
+
+/** Input of `grant-zone`, whose output is a `CloudAccess`: the start of the credential's name, and a zone in Designate. */
+export const zoneSpec = z.object({ name: z.string(), zone: z.string() });
+
+/** Output of `store-secret`: the access to the text, and the id of its secret in Barbican; secret. */
+export const storedSecret = cloudAccess.extend({ id: z.string() });
 export type StoredSecret = z.output<typeof storedSecret>;
 
 /** Environment variables with the operator's certificates and keys (PEM), and with the secret that seals the keys. */

@@ -30,7 +30,7 @@ const acme = fields({
   dnsChallenge: onOff
     .default(false)
     .describe(
-      "Prove with DNS records that you own the names. The cluster creates the records on dns.server. Wildcard names need this setting or the secret acmeDnsHook.",
+      "Prove with DNS records that you own the names. The cluster creates the records in dns.zone. Wildcard names need this setting or the secret acmeDnsHook.",
     ),
 });
 export type AcmeSettings = Readonly<z.output<typeof acme>>;
@@ -112,12 +112,11 @@ export const tlsSecretsHaveUse: Rule<TlsValues> = (settings, unset) => {
   return settings.tls.acme.accountId === undefined ? faults(["acmeAccountKey"], "tls.acme.accountId") : [];
 };
 
-/** Records that prove names need the server of their zone, and no hook. */
+/** Records that prove names need their zone, and no hook. */
 export const dnsChallengeHasServer: Rule<TlsValues> = ({ tls: settings, dns, acmeDnsHook: hook }, unset) => {
   if (settings?.acme?.dnsChallenge !== true) return [];
   const path = "settings.tls.acme.dnsChallenge";
-  if (unset.has("dns") || (dns !== undefined && dns.server === undefined))
-    return [{ path, problem: "needs settings.dns.server; set that too, or remove this key." }];
+  if (unset.has("dns")) return [{ path, problem: "needs settings.dns; set that too, or remove this key." }];
   const outside = settings.acme.names.filter((name) => dns !== undefined && !isInZone(name, dns.zone));
   return [
     ...(hook === undefined ? [] : [{ path, problem: "has no effect with settings.acmeDnsHook; remove one of them." }]),

@@ -1,7 +1,8 @@
 import { z } from "zod";
-import { storedSecret, type StoredSecret } from "../../settings/specs";
-import { messageOf, OperationError } from "../errors";
+import type { StoredSecret } from "../../settings/specs";
+import { OperationError } from "../errors";
 import { OpenStack } from "./client";
+import { createCredential, removeCredential } from "./credentials";
 
 const keyManager = "key-manager";
 
@@ -29,26 +30,15 @@ export async function storeSecret(environment: NodeJS.ProcessEnv, name: string, 
   const url = `${cloud.endpointOf(keyManager)}${pathOf(id)}/payload`;
   let reader: StoredSecret["credential"] | undefined;
   try {
-    // Keystone ignores access rules for its own API, so the credential gets the least role. The list lets it read the secret.
+    // the list lets the least role read the secret
     await cloud.put(keyManager, `${pathOf(id)}/acl`, { read: { users: [cloud.userId] } });
-    ({ application_credential: reader } = await cloud.request(
-      "identity",
-      credentialsOf(cloud),
-      z.object({ application_credential: storedSecret.shape.credential }),
-      {
-        application_credential: {
-          // a user's credentials must have different names
-          name: `${name}-${id}`,
-          roles: [{ name: "reader" }],
-          access_rules: [{ service: keyManager, method: "GET", path: new URL(url).pathname }],
-        },
-      },
-    ));
+    const rules = [{ service: keyManager, method: "GET", path: new URL(url).pathname }];
+    reader = await createCredential(cloud, `${name}-${id}`, { role: "reader", rules });
     await (await OpenStack.open(environment, reader)).text(keyManager, `${pathOf(id)}/payload`);
     return { id, url, authUrl: cloud.endpointOf("identity"), credential: reader };
   } catch (error) {
     await cloud.delete(keyManager, pathOf(id));
-    if (reader !== undefined) await cloud.delete("identity", `${credentialsOf(cloud)}/${reader.id}`);
+    if (reader !== undefined) await removeCredential(cloud, reader);
     throw new OperationError(
       "barbican: cannot create a credential that reads only one secret; docs/vault.md#use-barbican says what this needs",
       { cause: error },
@@ -69,17 +59,11 @@ export async function removeSecret(
 ): Promise<void> {
   const cloud = await OpenStack.open(environment);
   await cloud.delete(keyManager, pathOf(id));
-  await cloud.delete("identity", `${credentialsOf(cloud)}/${credential.id}`).catch((error: unknown) => {
-    say(
-      `The application credential ${credential.id} still exists, but can no longer read anything: ${messageOf(error)}`,
-    );
-  });
+  const refusal = await removeCredential(cloud, credential);
+  if (refusal !== undefined)
+    say(`The application credential ${credential.id} still exists, but can no longer read anything: ${refusal}`);
 }
 
 function pathOf(id: string): string {
   return `/v1/secrets/${id}`;
-}
-
-function credentialsOf({ userId }: OpenStack): string {
-  return `/users/${userId}/application_credentials`;
 }

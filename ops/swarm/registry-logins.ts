@@ -1,11 +1,14 @@
+import { createHmac } from "node:crypto";
 import type { AuthConfigObject } from "dockerode";
+import { z } from "zod";
 import type { ClusterAccess } from "../../settings/outputs";
 import { namedRegistry, type RegistryLogins } from "../../settings/registries";
 import type { DockerNode } from "../connection/docker";
 import { withManager } from "../connection/managers";
 import { isMissing } from "../connection/third-party-errors";
 import { ExitError } from "../errors";
-import { isJob, listServices, changeService } from "./services";
+import { Pending, waitFor } from "../wait";
+import { isJob, listServices, changeService, type SwarmService } from "./services";
 
 const dockerHub = "docker.io";
 /** The name of Docker Hub in logins (github.com/docker/cli, cli/config/configfile). */
@@ -83,20 +86,62 @@ export async function runStackDeploy(
   if (code !== 0) throw new ExitError(`${ssh.target.name}: ${command.join(" ")}`, code, stderr);
 }
 
+/** By registry, a keyed hash of the login that the services have. It reveals nothing without the key. */
+export const givenLogins = z.record(z.string(), z.string());
+export type GivenLogins = Readonly<z.output<typeof givenLogins>>;
+
+/** Deadline in seconds for the rollout of a service to end. */
+const rolloutSeconds = 600;
+
 /**
- * Gives all services of the swarm the logins for their images. No running task restarts: a node needs the login only to
- * pull an image (swarmkit, manager/orchestrator/task.go, IsTaskDirty). Left out are jobs, which an update would run
- * again, and services whose rollout Docker has paused, because it would continue and replace the tasks that still run.
+ * Gives the services of the swarm the logins that have changed, and takes away those that were removed. No running task
+ * restarts: a node needs the login only to pull an image (swarmkit, manager/orchestrator/task.go, IsTaskDirty). Left out
+ * are jobs, which an update would run again, and services whose rollout Docker has paused, because it would continue and
+ * replace the tasks that still run.
+ *
+ * @param before the result of the last call.
+ * @throws DeadlineError when the rollout of such a service does not end.
  */
-export async function logInServices(access: ClusterAccess, logins: RegistryLogins): Promise<void> {
+export async function logInServices(
+  access: ClusterAccess,
+  logins: RegistryLogins,
+  before: GivenLogins = {},
+): Promise<GivenLogins> {
+  const given = Object.fromEntries(
+    Object.entries(logins).map(([registry, login]) => [
+      registry,
+      createHmac("sha256", access.privateKey).update(JSON.stringify(login)).digest("hex"),
+    ]),
+  );
+  const isOutdated = (service: SwarmService): boolean => {
+    const registry = registryOf(imageOf(service));
+    return given[registry] !== before[registry] && !isJob(service);
+  };
   await withManager(access, async (manager) => {
-    for (const service of await listServices(manager)) {
-      const login = loginFor(service.Spec.TaskTemplate.ContainerSpec?.Image ?? "", logins);
-      if (login === undefined || isJob(service) || service.UpdateStatus?.State?.endsWith("paused") === true) continue;
-      await changeService(manager, service.ID, (spec) => spec, login).catch((error: unknown) => {
-        // somebody removed it in the meantime
-        if (!isMissing(error)) throw error;
-      });
-    }
+    // Docker takes each update for the version to roll back to, so a rollout that fails afterwards could not be undone
+    const services = await waitFor(
+      { what: "rollouts to end", deadlineSeconds: rolloutSeconds, isFinal: () => true },
+      async () => {
+        const outdated = (await listServices(manager)).filter(isOutdated);
+        const rolling = outdated.filter(({ UpdateStatus }) =>
+          /^(updating|rollback_started)$/.test(UpdateStatus?.State ?? ""),
+        );
+        return rolling.length === 0
+          ? outdated
+          : new Pending(`Docker updates ${rolling.map(({ Spec }) => Spec.Name).join(", ")}`);
+      },
+    );
+    for (const service of services.filter(({ UpdateStatus }) => UpdateStatus?.State?.endsWith("paused") !== true))
+      await changeService(manager, service.ID, (spec) => spec, loginFor(imageOf(service), logins) ?? {}).catch(
+        (error: unknown) => {
+          // somebody removed it in the meantime
+          if (!isMissing(error)) throw error;
+        },
+      );
   });
+  return given;
+}
+
+function imageOf({ Spec }: SwarmService): string {
+  return Spec.TaskTemplate.ContainerSpec?.Image ?? "";
 }

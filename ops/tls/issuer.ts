@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { DnsServerSettings } from "../../settings/dns";
+import type { CloudAccess } from "../../settings/specs";
 import { messageOf } from "../errors";
 import {
   afterAttempt,
@@ -11,6 +12,7 @@ import {
   type Certificates,
   type Issued,
 } from "./certificates";
+import { designateProof } from "./designate-proof";
 import { hookProof, serverProof, type DnsProof } from "./dns-proof";
 import { localConfigs } from "./local-configs";
 import { orderCertificate, RateLimitError, type Account } from "./order-certificate";
@@ -51,6 +53,8 @@ export interface IssuerSecrets {
   readonly dnsHook?: string;
   /** Secret of the DNS server's key. */
   readonly dnsKey?: string;
+  /** Access to the zone, if names are proven by records in Designate. */
+  readonly designate?: CloudAccess;
   readonly vault?: VaultAuthority;
   /** Variables such as HTTPS_PROXY. A proxy's URL may have a password. */
   readonly proxy?: Readonly<Record<string, string>>;
@@ -60,7 +64,7 @@ const settings = JSON.parse(readFileSync(SETTINGS_FILE, "utf8")) as IssuerSettin
 const { vaultNames = [], accountId, directory = "", email, dns } = settings;
 const names = [...settings.names, ...vaultNames];
 const secrets = JSON.parse(readFileSync(SECRET_FILE, "utf8")) as IssuerSecrets;
-const { secret, hmacKey, dnsHook, dnsKey, proxy, vault } = secrets;
+const { secret, hmacKey, dnsHook, dnsKey, designate, proxy, vault } = secrets;
 Object.assign(process.env, proxy);
 const dnsProof = proofByDns();
 const account: Account = {
@@ -75,6 +79,7 @@ const manager = { api: localConfigs(DOCKER_SOCKET) };
 /** The way to create DNS records; undefined if names are proven by HTTP. */
 function proofByDns(): DnsProof | undefined {
   if (dnsHook !== undefined) return hookProof(dnsHook);
+  if (designate !== undefined) return designateProof(designate);
   if (dns === undefined || dnsKey === undefined) return undefined;
   const { address, keyName, algorithm } = dns.server;
   return serverProof({ address, key: { name: keyName, algorithm, secret: dnsKey } }, dns.zone);
@@ -102,7 +107,11 @@ function changeEntry(
 
 /** Gets one certificate, if a name needs one. @returns true if another name may need one too. */
 async function renewNext(): Promise<boolean> {
-  const name = nextName(ownCertificates(await readCertificates(manager)), names, Date.now());
+  const stored = await readCertificates(manager);
+  const own = ownCertificates(stored);
+  if (Object.keys(own.issued).length < Object.keys(stored.issued).length)
+    await changeCertificates(manager, ownCertificates);
+  const name = nextName(own, names, Date.now());
   if (name === undefined) return false;
   await changeCertificates(
     manager,

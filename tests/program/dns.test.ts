@@ -61,6 +61,18 @@ describe("the program with DNS names", () => {
     expect(JSON.parse(configs.settings.content)).not.to.have.property("challengeUrl");
   });
 
+  it("proves them in Designate with a credential for the zone, after the names have their address", async () => {
+    const { recorder } = await run({ dns, tls: { acme: { names: ["*.shop.example"], dnsChallenge: true } } });
+    const { inputs } = recorder.named("test-tls-acme-deploy");
+    const issuer = (inputs["environment"] as Secret).value["SWARM_SECRET_TLS_ISSUER"] ?? "";
+    expect(JSON.parse(issuer)).to.have.nested.property("designate.credential.id", "credential");
+    expect(recorder.named("test-tls-acme-designate").inputs["environment"]).to.deep.equal({
+      SWARM_SPEC: JSON.stringify({ name: "test-tls-acme", zone: dns.zone }),
+    });
+    const order = recorder.registrations.map(({ name }) => name);
+    expect(order.indexOf("test-tls-acme")).to.be.above(order.indexOf("test-dns-www.shop.example"));
+  });
+
   it("refuses what cannot work", async () => {
     const refusal = async (more: Record<string, unknown>): Promise<string> => run(more).then(() => "", String);
     const withServer = { dns: { ...dns, server }, dnsKey };
@@ -70,7 +82,7 @@ describe("the program with DNS names", () => {
       [{ dns, dnsKey }, "settings.dnsKey: has no effect without settings.dns.server"],
       [{ dns: { ...dns, zone: "other.example" } }, '"www.shop.example" is not in the zone "other.example"'],
       [{ dns, ingressMode: "none" }, "settings.dns.names: need an ingress address"],
-      [{ dns, ...proven(["shop.example"]) }, "settings.tls.acme.dnsChallenge: needs settings.dns.server"],
+      [{ ...proven(["shop.example"]) }, "settings.tls.acme.dnsChallenge: needs settings.dns;"],
       [{ ...withServer, ...proven(["www.example"]) }, 'dnsChallenge: cannot prove that you own "www.example"'],
       [{ ...withServer, ...proven(["shop.example"]), acmeDnsHook: "https://hook.example/" }, "remove one of them"],
     ] as const)

@@ -24,6 +24,8 @@ export const tokens = { managerToken: "SWMTKN-1-manager", workerToken: "SWMTKN-1
 
 function commandOutput(name: string): string {
   if (name.endsWith("-seed")) return "5e".repeat(32);
+  if (name.endsWith("-designate"))
+    return JSON.stringify({ url: "url", authUrl: "url", credential: { id: "credential", secret: "secret" } });
   // the seed of a later generation of an SSH key
   const generation = /-seed-[a-z]+-(\d+)$/.exec(name)?.[1];
   if (generation !== undefined) return generation.padStart(2, "0").repeat(32);

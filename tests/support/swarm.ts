@@ -153,6 +153,8 @@ export class FakeManager {
   connections = 0;
   /** Number of requests for the nodes. */
   nodeRequests = 0;
+  /** Number of requests for the list of services. */
+  serviceRequests = 0;
   /** Called after each request for the services. */
   onServicesRequest: (() => void) | undefined;
   /** Configs by name, with their version and content. */
@@ -213,6 +215,7 @@ export class FakeManager {
         this.services = [...this.services, { ...created, ServiceStatus: { RunningTasks: 1, DesiredTasks: 1 } }];
         answer({ ID: Spec.Name });
       } else if (path === "/services") {
+        this.serviceRequests += 1;
         answer(this.services);
         this.onServicesRequest?.();
       } else if (path === "/networks") answer(this.networks);

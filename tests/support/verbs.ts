@@ -57,6 +57,7 @@ export function useVerbs(): VerbRunner {
     fake.digestRequests.length = 0;
     fake.connections = 0;
     fake.nodeRequests = 0;
+    fake.serviceRequests = 0;
     fake.commandOutput = () => "";
     fake.commandCode = () => 0;
     fake.refuse = () => undefined;

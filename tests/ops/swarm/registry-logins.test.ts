@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import { clientConfig, loginFor, registryOf } from "../../../ops/swarm/registry-logins";
 import { registriesVariable } from "../../../settings/registries";
+import { until } from "../../support/until";
 import { useVerbs } from "../../support/verbs";
 
 const logins = {
@@ -65,5 +66,29 @@ describe("the verbs that use logins", () => {
     const { code, stderr } = await run("log-in-services", { name: "x", deadlineSeconds: 30 }, { variables });
     expect(code, stderr).to.equal(0);
     expect(changes().map((change) => change.split(" {")[0])).to.deep.equal(["POST /services/shop_web/update"]);
+  });
+
+  it("update only the services whose login has changed or was removed", async () => {
+    const spec = { name: "x", deadlineSeconds: 30 };
+    const { stdout: before } = await run("log-in-services", spec, { variables });
+    expect(before).not.to.include("hunter");
+    fake.services = [
+      service("own", "r.example:5000/web:1"),
+      service("hub", "nginx:1"),
+      service("new", "q.example/a:1"),
+    ];
+    const others = { "r.example:5000": logins["r.example:5000"], "q.example": { user: "a", password: "b" } };
+    await run("log-in-services", spec, { before, variables: { [registriesVariable]: JSON.stringify(others) } });
+    expect(changes().map((change) => change.split("/")[2])).to.deep.equal(["hub", "new"]);
+  });
+
+  it("wait for a rollout, which Docker could not undo afterwards", async () => {
+    const web = service("web", "nginx:1");
+    fake.services = [{ ...web, UpdateStatus: { State: "updating" } }];
+    const running = run("log-in-services", { name: "x", deadlineSeconds: 30 }, { variables });
+    await until("a second look at the services", () => fake.serviceRequests > 1);
+    expect(changes()).to.deep.equal([]);
+    fake.services = [web];
+    expect([(await running).code, changes().length]).to.deep.equal([0, 1]);
   });
 });
