@@ -14,7 +14,9 @@ export function certificatePairs(text: string): readonly CertificatePair[] | und
   const blocks = [...text.matchAll(/-----BEGIN ([A-Z ]+)-----[^-]+-----END \1-----/g)];
   const partsOf = (kind: RegExp): string[] => blocks.filter(([, name = ""]) => kind.test(name)).map(([block]) => block);
   try {
-    const certificates = partsOf(/^CERTIFICATE$/).map((block) => new X509Certificate(block));
+    // the chains of several certificates may have the same intermediate one
+    const distinct = new Set(partsOf(/^CERTIFICATE$/).map((block) => String(new X509Certificate(block))));
+    const certificates = [...distinct].map((block) => new X509Certificate(block));
     const chains = partsOf(/PRIVATE KEY$/).map((block) => {
       const key = createPrivateKey(block);
       const own = certificates.find((certificate) => certificate.checkPrivateKey(key));

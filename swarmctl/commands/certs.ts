@@ -57,7 +57,7 @@ function printCertificates(
     issuer,
     serial,
     date(end),
-    failure?.error ?? "ok",
+    failure?.error ?? (end === undefined ? "ordered" : end < Date.now() ? "expired" : "ok"),
   ]);
   if (json === true) terminal.json(certificates);
   else terminal.out(align([["NAMES", "SOURCE", "ISSUER", "SERIAL", "EXPIRES", "STATE"], ...rows]));
