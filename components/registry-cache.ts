@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { parseDocument } from "yaml";
 import { proxyVariables } from "../cloudinit/proxy";
 import { parseAs } from "../settings/json";
 import { registryLogins } from "../settings/registries";
@@ -22,16 +23,26 @@ export function createRegistryCache(
       ...(proxy === undefined ? {} : proxyVariables(proxy)),
     }),
   );
-  const compose = renderCompose(readCompose("registry-cache"), {
+  const rendered = renderCompose(readCompose("registry-cache"), {
     IMAGE: imageReference(cache.image, registryPrefix),
     UPSTREAM: cache.upstream,
     KEEP_HOURS: String(cache.keepDays * 24),
   });
+  const authority = settings.registryCertificates[upstreamAddress(cache)];
+  const compose = authority === undefined ? rendered : withAuthority(rendered, authority);
   return new Stack(
     name,
     { ...shared, stack: "registry-cache", compose, secrets: { SWARM_SECRET_REGISTRY_CACHE: environment } },
     opts,
   );
+}
+
+/** Lets the cache trust a CA certificate (PEM). Go reads all files in /etc/ssl/certs (crypto/x509, root_linux.go). */
+function withAuthority(compose: string, certificate: string): string {
+  const document = parseDocument(compose);
+  document.setIn(["configs", "authority"], { content: certificate });
+  document.addIn(["services", "registry", "configs"], { source: "authority", target: "/etc/ssl/certs/upstream.pem" });
+  return document.toString({ lineWidth: 0 });
 }
 
 /** Settings of the registry, which it also reads from the environment (https://distribution.github.io/distribution). */

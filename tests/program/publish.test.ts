@@ -56,7 +56,8 @@ describe("the program with published ports", () => {
     ).to.deep.equal(["80/tcp host", "443/tcp host", "5432/tcp host", "514/udp host"]);
     expect(services.traefik.command)
       .to.include("--entrypoints.postgres.address=:5432/tcp")
-      .and.include("--entrypoints.syslog.address=:514/udp");
+      .and.include("--entrypoints.syslog.address=:514/udp")
+      .and.include("--entrypoints.syslog.udp.timeout=30s");
   });
 
   it("forwards each port by the load balancer, which admits its networks", async () => {

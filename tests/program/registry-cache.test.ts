@@ -42,6 +42,18 @@ export HTTPS_PROXY='http://proxy.example:3128'
     );
   });
 
+  it("trusts the certificate authority of its upstream", async () => {
+    const certificate = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
+    const { recorder } = await run({
+      registryCache: { upstream: "https://registry.example:5000" },
+      registryCertificates: { "registry.example:5000": certificate },
+    });
+    expect(parse(String(recorder.named("test-registry-cache-deploy").inputs["stdin"]))).to.deep.nested.include({
+      "configs.authority": { content: certificate },
+      "services.registry.configs[1]": { source: "authority", target: "/etc/ssl/certs/upstream.pem" },
+    });
+  });
+
   it("refuses a login that is missing, and a cluster without workers", async () => {
     const refusal = async (more: Record<string, unknown>): Promise<string> => run(more).then(() => "", String);
     const login = 'settings.registryCache.login: needs a login for "docker.io"';
