@@ -1,11 +1,12 @@
-import { cpSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { quote } from "../../ops/connection/quote";
 import { listDiskSnapshots } from "../../ops/recovery/data-disks";
 import { configureBackup } from "./support/backup";
 import { secondsUntil } from "./support/faults";
-import { cloud } from "./support/lab";
+import { cloud, machineAddress } from "./support/lab";
+import { withNfsShare } from "./support/nfs";
 import { onManager, onWorker } from "./support/on-manager";
 import { powerOn } from "./support/power";
 import { logFolder, refusal, root, say } from "./support/run";
@@ -73,6 +74,27 @@ describe("data disks on the lab", () => {
     await secondsUntil("PostgreSQL to answer", 15, async () => (await sql("select 1")) === "1");
     await sql("create table orders as select generate_series(1, 1000) as id");
     await expectOrders();
+  });
+
+  it("are not needed for files on NFS, which follow their service to another node", async () => {
+    const file = join(logFolder, "files.yml");
+    const compose = (node: string): string => `services:
+  web:
+    image: swarm/node:20
+    entrypoint: [sh, -c, "trap exit TERM; echo ${node} >>/files/nodes; while sleep 1; do :; done"]
+    volumes: ["files:/files"]
+    deploy: {placement: {constraints: [node.hostname == ${node}]}}
+volumes:
+  files: {driver_opts: {type: nfs, o: "addr=${machineAddress},nfsvers=4.2", device: ":/share"}}`;
+    const nodes = [worker, "lab-worker-az2-0"];
+    await withNfsShare(async (folder) => {
+      for (const node of nodes) {
+        writeFileSync(file, compose(node));
+        await swarmctl(cluster, "stack", "deploy", file, "--stack=lab");
+      }
+      await swarmctl(cluster, "stack", "rm", "files", "--yes", "--volumes", "--stack=lab");
+      expect(readFileSync(join(folder, "nodes"), "utf8")).to.equal(`${nodes.join("\n")}\n`);
+    });
   });
 
   it("grow while they are in use", async () => {
