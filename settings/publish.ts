@@ -35,6 +35,9 @@ export const nodePorts: Readonly<Record<string, readonly string[]>> = {
 /** Ports of Traefik on the managers. */
 export const httpPorts = ["80/tcp", "443/tcp"];
 
+/** Ports of Consul on the managers. It uses their own network, so Docker does not know that they are in use. */
+export const consulPorts = ["8300/tcp", "8301/tcp", "8301/udp", "8500/tcp", "8600/tcp", "8600/udp"];
+
 /** Ports of the managers that are in use, or would be with other settings. */
 export const reservedPorts: Readonly<Record<string, readonly string[]>> = {
   ...nodePorts,
@@ -44,7 +47,7 @@ export const reservedPorts: Readonly<Record<string, readonly string[]>> = {
   "the log store": ["9428/tcp"],
   Traefik: ["8080/tcp", "8082/tcp"],
   Vault: ["8200/tcp", "8201/tcp", "8202/tcp"],
-  Consul: ["8300/tcp", "8301/tcp", "8301/udp", "8500/tcp", "8600/tcp", "8600/udp"],
+  Consul: consulPorts,
 };
 
 /** Entrypoints that Traefik has without `publish`. */

@@ -17,7 +17,10 @@ export const lockTimeoutOption = () =>
   );
 /** The name of a Docker stack that a compose file describes. */
 export const stackNameOption = () =>
-  new Option("--name <name>", "name of the Docker stack (default: `name` in the file, else the name of the file)");
+  new Option(
+    "--name <name>",
+    "name of the Docker stack (default: $COMPOSE_PROJECT_NAME, else `name` in the file, else the name of the file)",
+  );
 export const jsonOption = () => new Option("--json", "print JSON");
 
 /** The file with the private key that decrypts backups. It is only read on this machine. */

@@ -14,8 +14,9 @@ import { descriptionOf, type Application } from "./application";
 import { parseCompose } from "./compose";
 import { changedModes } from "./modes";
 import { silentNfsServers } from "./nfs";
-import { readDescription, recordDescription } from "./record";
+import { readDescription, recordDescription, servicesComment } from "./record";
 import { removeApplication } from "./remove";
+import { waitUntilSettled } from "./settle";
 import { takenNames } from "./traefik-names";
 
 export interface DeployOptions {
@@ -46,7 +47,7 @@ export async function deployApplication(
     const taken = takenNames(name, parsed, await managers.use(listServices));
     if (taken.length > 0)
       throw new OperationError(
-        `stack ${name}: ${taken.join("; ")}. Nothing was deployed; use other names in the labels, see docs/services.md.`,
+        `stack ${name}: ${taken.join("; ")}. Nothing was deployed; use other names and rules in the labels, see docs/services.md.`,
       );
     const before = await managers.use((manager) => listStackServices(manager, name));
     const changed = changedModes(name, parsed, before);
@@ -55,8 +56,11 @@ export async function deployApplication(
     if (silent.length > 0)
       throw new OperationError(`stack ${name}: ${silent.join("; ")}. Nothing was deployed; see docs/storage.md.`);
     const former = await managers.use((manager) => readDescription(manager, name));
+    const oldTasks = await managers.use((manager) => listStackTasks(manager, name));
     try {
-      await deployStack(access, spec, compose, values, logins);
+      const isChanged = !former.endsWith(servicesComment(before));
+      await deployStack(access, { ...spec, isForced: isChanged }, compose, values, logins);
+      await waitUntilSettled(managers, spec, new Set(oldTasks.map(({ ID }) => ID)));
     } catch (error) {
       const logs = await managers.use((manager) => readFailedLogs(manager, name)).catch(messageOf);
       const end = await rollBack(access, managers, { spec, hash, before, description: former, logins }).catch(
@@ -64,8 +68,10 @@ export async function deployApplication(
       );
       throw new OperationError([messageOf(error), logs, `stack ${name}: ${end}`].filter(Boolean).join("\n"));
     }
-    await managers.use((manager) => recordDescription(manager, name, descriptionOf(application, access.privateKey)));
-    return (await managers.use((manager) => listStackServices(manager, name))).map(({ Spec }) => Spec.Name).sort();
+    const after = await managers.use((manager) => listStackServices(manager, name));
+    const description = descriptionOf(application, access.privateKey) + servicesComment(after);
+    await managers.use((manager) => recordDescription(manager, name, description));
+    return after.map(({ Spec }) => Spec.Name).sort();
   });
 }
 

@@ -1,10 +1,23 @@
+import { createHash } from "node:crypto";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { stackLabel } from "../../settings/names";
 import type { DockerNode } from "../connection/docker";
+import type { SwarmService } from "../swarm/services";
 import { createFiles, swarmFile } from "../swarm/stack-files";
 
 /** Name of the config of a stack that holds its description. The dot keeps it apart from the stack's own configs. */
 const recordName = ".deployed";
+
+/**
+ * A comment for the end of a description, with a hash of the services as they are after the deploy. A force-update is no
+ * change. Whoever can read the description can read the services too.
+ */
+export function servicesComment(services: readonly SwarmService[]): string {
+  const specs = services
+    .map(({ Spec }) => JSON.stringify({ ...Spec, TaskTemplate: { ...Spec.TaskTemplate, ForceUpdate: 0 } }))
+    .sort();
+  return `# services ${createHash("sha256").update(specs.join()).digest("hex").slice(0, 8)}\n`;
+}
 
 /** Reads the description that an application was last deployed from; empty if there is none. */
 export async function readDescription({ api }: DockerNode, stack: string): Promise<string> {

@@ -31,6 +31,7 @@ const removalSeconds = 60;
  * Deploys a Docker stack with its configs and secrets, and waits until all of its tasks run. Does nothing if all
  * services were already deployed from the same text. An image is resolved to a digest only when its reference is new.
  *
+ * @param spec with `isForced`, it also deploys the same text again. That undoes what somebody has changed by hand.
  * @param environment contains the values of the secrets.
  * @param logins logins to registries, which the services get for their images.
  * @throws OperationError when Docker gives up the rollout of a service, or when the deadline passes. The message
@@ -38,14 +39,16 @@ const removalSeconds = 60;
  */
 export async function deployStack(
   access: ClusterAccess,
-  spec: StackSpec,
+  spec: StackSpec & { readonly isForced?: boolean },
   text: string,
   environment: FileValues,
   logins: RegistryLogins = {},
 ): Promise<void> {
   const { compose, files } = stackFiles(spec.name, text, environment);
   const routing = await withManagers(access, async (managers) => {
-    await managers.use((manager) => deployIfNew(manager, stackText(spec.name, compose), files, logins));
+    await managers.use((manager) =>
+      deployIfNew(manager, stackText(spec.name, compose), { files, logins, isForced: spec.isForced }),
+    );
     await waitForStack(managers, spec, "run");
     await managers.use((manager) => removeUnusedFiles(manager, spec.name));
     return managers.use(reachableManagers);
@@ -75,15 +78,21 @@ export async function waitForStack(managers: Managers, spec: StackSpec, goal: st
   });
 }
 
+interface Deployment {
+  readonly files: readonly SwarmFile[];
+  readonly logins: RegistryLogins;
+  readonly isForced: boolean | undefined;
+}
+
 /** Deploys the stack, unless its services come from the same text and their last rollout succeeded. */
 async function deployIfNew(
   manager: DockerNode,
   text: StackText,
-  files: readonly SwarmFile[],
-  logins: RegistryLogins,
+  { files, logins, isForced = false }: Deployment,
 ): Promise<void> {
   const services = await listStackServices(manager, text.stack);
-  if (isDeployed(text, services) && !services.some((service) => failedRollout(service) !== undefined)) return;
+  if (!isForced && isDeployed(text, services) && !services.some((service) => failedRollout(service) !== undefined))
+    return;
   await refuseImages(manager, text.stack, [...text.images.values()]);
   const images = await resolveImages(manager, text, services, logins);
   await createFiles(manager, text.stack, files);

@@ -65,7 +65,8 @@ export function knownImages({ images }: StackText, services: readonly SwarmServi
     const { [referenceLabel]: own, [dockerReferenceLabel]: docker } = Spec.Labels ?? {};
     if (reference === undefined || (own ?? docker) !== reference) continue;
     const image = Spec.TaskTemplate.ContainerSpec?.Image ?? "";
-    if (image.includes("@")) known.set(reference, image);
+    // not an image that somebody has set by hand: all services with this reference would get it
+    if (image.includes("@") && isImageOf(reference, image)) known.set(reference, image);
   }
   return known;
 }
@@ -77,7 +78,13 @@ export function knownImages({ images }: StackText, services: readonly SwarmServi
 export function replacedImage({ Spec }: SwarmService): string | undefined {
   const reference = Spec.Labels?.[referenceLabel];
   const image = Spec.TaskTemplate.ContainerSpec?.Image ?? "";
-  return reference === undefined || image === reference || image.startsWith(`${reference}@`) ? undefined : reference;
+  return reference === undefined || isImageOf(reference, image) ? undefined : reference;
+}
+
+/** Whether the image of a service is this reference, or a digest of it. Docker's client shortens the names of Docker Hub. */
+function isImageOf(reference: string, image: string): boolean {
+  const short = (name: string): string => name.replace(/^((index\.)?docker\.io\/)?(library\/)?/, "");
+  return `${short(image)}@`.startsWith(`${short(reference)}@`);
 }
 
 /** Returns the compose file with resolved images, and with the labels of this file on each service. */

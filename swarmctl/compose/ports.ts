@@ -1,4 +1,4 @@
-import { httpPorts, nodePorts } from "../../settings/publish";
+import { consulPorts, httpPorts, nodePorts } from "../../settings/publish";
 
 // A compose file can have a port in two forms: the short form "127.0.0.1:8080:80/tcp", and a map with the same parts.
 
@@ -17,18 +17,18 @@ export function swarmPort(port: unknown): unknown {
 }
 
 /**
- * Returns a sentence for each port that a service cannot publish, because the nodes or Traefik use it. Docker accepts
- * the ports of the nodes, and then sends all packets for them to the service, on every node
+ * Returns a sentence for each port that a service cannot publish, because the nodes, Traefik or Consul use it. Docker
+ * accepts the ports of the nodes, and then sends all packets for them to the service, on every node
  * (libnetwork/service_linux.go, DOCKER-INGRESS). With port 22, nobody could log in to a node any more to undo this.
  */
 export function refusedPorts(port: unknown): readonly string[] {
   const [, first, last = first, protocol = "tcp"] =
-    /^(?:.*:)?(\d+)(?:-(\d+))?:\d+(?:-\d+)?(?:\/(\w+))?$/.exec(shortPort(port)) ?? [];
+    /^(?:.*:)?(\d+)(?:-(\d+))?:\d+(?:-\d+)?(?:\/(\w+))?$/.exec(shortPort(port).toLowerCase()) ?? [];
   const isPublished = (one: string): boolean => {
     const number = Number.parseInt(one, 10);
     return number >= Number(first) && number <= Number(last) && one.endsWith(`/${protocol}`);
   };
-  // Traefik uses only the managers' own ports, so a service can have the same ones of a worker
+  // Traefik and Consul use only the managers' own ports, so a service can have the same ones of a worker
   const isOnNode = typeof port === "object" && port !== null && "mode" in port && port.mode === "host";
   return [
     ...Object.entries(nodePorts).flatMap(([user, numbers]) =>
@@ -36,6 +36,9 @@ export function refusedPorts(port: unknown): readonly string[] {
     ),
     ...(isOnNode ? [] : httpPorts.filter(isPublished)).map(
       (one) => `${one} is in use by Traefik; remove the port, and add labels for Traefik, see docs/services.md.`,
+    ),
+    ...(isOnNode ? [] : consulPorts.filter(isPublished)).map(
+      (one) => `${one} is reserved for Consul on the managers; publish another port.`,
     ),
   ];
 }

@@ -267,6 +267,10 @@ services:
     const ssh = "services.git.ports: 22/tcp is in use by SSH on every node; publish another port.";
     for (const port of ['"22:22"', "22:2222", '"0.0.0.0:22:22/tcp"', '"20-25:20-25"', '{target: 22, published: "22"}'])
       expect(faults(`[${port}]`), port).to.deep.equal([ssh]);
+    expect(faults('["22:22/TCP", {target: 22, published: 22, protocol: Tcp}]')).to.deep.equal([ssh, ssh]);
+    expect(faults('["8600:53/udp", {target: 1, published: 8500, mode: host}]')).to.deep.equal([
+      "services.git.ports: 8600/udp is reserved for Consul on the managers; publish another port.",
+    ]);
     expect(faults('["53:53/udp", {target: 1, published: 2377, mode: host}]')).to.deep.equal([
       "services.git.ports: 53/udp is in use by the nodes' DNS resolver on every node; publish another port.",
       "services.git.ports: 2377/tcp is in use by Docker Swarm on every node; publish another port.",

@@ -1,3 +1,5 @@
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
 import { expect } from "chai";
 import { parse } from "yaml";
 import { FakeManager, outputsOf, swarmNode, type FakeService } from "../support/swarm";
@@ -107,6 +109,19 @@ describe("swarmctl stack", () => {
     expect(deploys(), "a second time").to.have.length(1);
   });
 
+  it("gives each file of a folder its own stack, unless a variable names it", async () => {
+    const nameOf = async (file: string, environment = {}): Promise<unknown> => {
+      project.write(`shop/${file}`, 'services: {web: {image: "redis:7"}}');
+      const { stdout } = await run(["diff", `shop/${file}`, "--json"], environment);
+      return (JSON.parse(stdout) as { name: string }).name;
+    };
+    mkdirSync(join(project.folder, "shop"));
+    expect(await nameOf("compose.yml")).to.equal("shop");
+    expect(await nameOf("docker-compose.test.yaml")).to.equal("shop-test");
+    expect(await nameOf("stacks.yml")).to.equal("stacks");
+    expect(await nameOf("compose.yml", { COMPOSE_PROJECT_NAME: "other" })).to.equal("other");
+  });
+
   it("takes variables that the shell does not have from the file .env beside the compose file", async () => {
     project.write(".env", "MAIL_TAG=1\nMAIL_NAME=small\n");
     project.write("mail.yml", 'services: {mail: {image: "mail/$MAIL_NAME:$MAIL_TAG"}}\n');
@@ -198,7 +213,7 @@ networks: {proxy: {external: true}}`,
       code: 1,
       stdout: "",
       stderr:
-        'stack shop-test: Traefik\'s http router "shop" belongs to the service shop_web; Traefik\'s http service "shop" belongs to the service shop_web. Nothing was deployed; use other names in the labels, see docs/services.md.\n',
+        'stack shop-test: Traefik\'s http router "shop" belongs to the service shop_web; Traefik\'s http service "shop" belongs to the service shop_web. Nothing was deployed; use other names and rules in the labels, see docs/services.md.\n',
     });
     expect(manager.changes).to.deep.equal([]);
     manager.services = all;

@@ -180,7 +180,7 @@ volumes: {good: ${volume(port)}, bad: ${volume(1)}}`,
       SWARM_TEST_SSH: JSON.stringify({ "192.0.2.1": port }),
       [registriesVariable]: JSON.stringify(loginWith("second")),
     });
-    expect(login).to.deep.equal({ code: 0, stdout: "", stderr: "" });
+    expect(login).to.include({ code: 0, stderr: "" });
     // Docker rolls out a change within a second
     await until("the service to be settled", async () =>
       /^(completed|<no value>|)$/.test(
@@ -202,6 +202,26 @@ volumes: {good: ${volume(port)}, bad: ${volume(1)}}`,
     expect(stderr).to.match(/stack shop: the previous version runs again\.\n$/);
     expect(await docker("service inspect shop_web --format '{{json .Spec}}'")).to.equal(before);
     expect((await swarmctl(["diff", "shop.yml"])).stdout).to.equal("no differences\n");
+  });
+
+  it("undoes a change that somebody has made by hand", async () => {
+    await docker("service scale --detach shop_worker=0");
+    const { code, stderr } = await swarmctl(["diff", "shop.yml"]);
+    expect([code, stderr]).to.deep.equal([3, "shop: somebody has changed it since; a deploy restores this version.\n"]);
+    expect((await swarmctl(["deploy", "shop.yml"])).code).to.equal(0);
+    expect(await docker("service ls --filter name=shop_worker --format '{{.Replicas}}'")).to.equal("1/1");
+    expect((await swarmctl(["diff", "shop.yml"])).stdout).to.equal("no differences\n");
+  });
+
+  it("removes a new stack whose service ends some seconds after each start", async () => {
+    project.write(
+      "crash.yml",
+      `services: {web: {image: "${registry}/app:1", networks: [host], command: [/bin/busybox, sleep, "6"]}}
+networks: {host: {name: host, external: true}}`,
+    );
+    const { code, stderr } = await swarmctl(["deploy", "crash.yml", "--timeout=30"]);
+    expect(code, stderr).to.equal(1);
+    expect(stderr).to.match(/stack crash: the new stack was removed\. Its volumes remain\.\n$/);
   });
 
   it("leaves nothing behind when it is removed with its volumes", async () => {

@@ -55,6 +55,13 @@ describe("knownImages", () => {
     ]);
   });
 
+  it("knows an image by the short name that Docker gives it", () => {
+    const reference = "docker.io/library/one:1";
+    const running = service("x_one", "one:1@sha256:11", { "swarm.image": reference });
+    const known = knownImages(stackText("x", `services: {one: {image: "${reference}"}}`), [running]);
+    expect(known.get(reference)).to.equal("one:1@sha256:11");
+  });
+
   it("uses Docker's own label for services of older versions", () => {
     expect(
       knownImages(text, [service("x_one", "a/one:1@sha256:11", { "com.docker.stack.image": "a/one:1" })]).get(
@@ -65,6 +72,7 @@ describe("knownImages", () => {
 
   for (const [what, image, label] of [
     ["another reference", "a/one:0@sha256:10", "a/one:0"],
+    ["an image that somebody has set by hand", "a/one:debug@sha256:10", "a/one:1"],
     ["a reference that was never resolved", "a/one:1", "a/one:1"],
   ] as const) {
     it(`skips ${what}`, () => {
