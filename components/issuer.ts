@@ -15,7 +15,7 @@ import type { Vault } from "./vault-servers";
 
 /**
  * The service that gets certificates by ACME and from the cluster's Vault. Deploy it after Traefik, the ingress address
- * and its DNS names: each question of the authority that gets no answer counts against the authority's limits.
+ * and its DNS names: each failed challenge counts against the authority's rate limits.
  *
  * @param vault the cluster's Vault. Required with `tls.vault`.
  */

@@ -11,8 +11,8 @@ export const dataPath = "/srv/data";
 export const mountUnit = `${dataPath.slice(1).replaceAll("/", "-")}.mount`;
 
 /**
- * While a snapshot is restored, the disk begins with this text instead of its file system. So no server can mount a part
- * of the copy, and each knows why.
+ * While a snapshot is restored, the disk begins with this text instead of its file system. This stops any server from
+ * mounting a partly restored disk.
  */
 export const partialMark = "swarm-partial-restore";
 

@@ -47,6 +47,9 @@ export function ownerMark(cluster: string, owner: string): string {
 /** Docker label that contains the owner mark of an overlay network, because Docker networks have no description. */
 export const markLabel = "swarm.mark";
 
+/** Service label with the limits within which the autoscaler changes its replicas, e.g. "2-10". */
+export const replicasLabel = "autoscaler.replicas";
+
 /** Docker label with the name of the stack, on everything that `docker stack deploy` creates. */
 export const stackLabel = "com.docker.stack.namespace";
 

@@ -177,9 +177,9 @@ export const vaultKeysVariable = "SWARM_SECRET_VAULT_KEYS";
 export const storedTextSpec = z.object({ name: z.string() });
 export const storedTextVariable = "SWARM_SECRET_TEXT";
 
-/** What a service of the swarm needs to use one thing of the cloud; secret. */
+/** What a service of the swarm needs to use one OpenStack resource; secret. */
 export const cloudAccess = z.object({
-  /** URL of the thing. */
+  /** URL of the resource. */
   url: z.string(),
   /** URL of Keystone, with its version. */
   authUrl: z.string(),

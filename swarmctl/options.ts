@@ -19,7 +19,7 @@ export const lockTimeoutOption = () =>
 export const stackNameOption = () =>
   new Option(
     "--name <name>",
-    "name of the Docker stack (default: $COMPOSE_PROJECT_NAME, else `name` in the file, else the name of the file)",
+    "name of the Docker stack (default: $COMPOSE_PROJECT_NAME, else `name` in the file, else that of the file or its folder)",
   );
 export const jsonOption = () => new Option("--json", "print JSON");
 

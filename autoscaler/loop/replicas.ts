@@ -1,13 +1,11 @@
 import type { SwarmService } from "../../ops/swarm/services";
 import type { AutoscaleSettings } from "../../settings/autoscale";
+import { replicasLabel } from "../../settings/names";
 import type { ReplicasChange } from "../model/events";
 import { serviceCoresOf } from "./cluster-metrics";
 import type { ClusterMetrics } from "./ports";
 import { isUpdated } from "./rebalance";
 import type { KnownReplicas } from "./record";
-
-/** Service label with the limits of its replicas, e.g. "2-10". Services without it keep their replicas. */
-export const replicasLabel = "autoscaler.replicas";
 
 /** A change of a service's number of replicas. */
 export interface ReplicasStep {

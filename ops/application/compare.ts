@@ -4,7 +4,7 @@ import { listStackServices } from "../swarm/services";
 import { stackFiles } from "../swarm/stack-files";
 import { isDeployed, stackText } from "../swarm/stack-images";
 import { descriptionOf, maskValues, type Application } from "./application";
-import { readDescription, servicesComment } from "./record";
+import { isChangedByHand, readDescription } from "./record";
 
 /** What a deploy would change. */
 export interface Comparison {
@@ -31,7 +31,7 @@ export async function compareApplication(access: ClusterAccess, application: App
       return {
         ...maskValues(before, descriptionOf(application, access.privateKey)),
         missing: services.length === 0 ? [] : [...text.images.keys()].filter((service) => !running.has(service)),
-        isDeployed: isDeployed(text, services) && before.endsWith(servicesComment(services)),
+        isDeployed: isDeployed(text, services) && !isChangedByHand(before, services),
       };
     },
     tryOnce,

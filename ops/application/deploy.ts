@@ -14,9 +14,9 @@ import { descriptionOf, type Application } from "./application";
 import { parseCompose } from "./compose";
 import { changedModes } from "./modes";
 import { silentNfsServers } from "./nfs";
-import { readDescription, recordDescription, servicesComment } from "./record";
+import { isChangedByHand, readDescription, recordDescription, servicesComment } from "./record";
 import { removeApplication } from "./remove";
-import { waitUntilSettled } from "./settle";
+import { settleSeconds, watchNewTasks } from "./settle";
 import { takenNames } from "./traefik-names";
 
 export interface DeployOptions {
@@ -47,7 +47,7 @@ export async function deployApplication(
     const taken = takenNames(name, parsed, await managers.use(listServices));
     if (taken.length > 0)
       throw new OperationError(
-        `stack ${name}: ${taken.join("; ")}. Nothing was deployed; use other names and rules in the labels, see docs/services.md.`,
+        `stack ${name}: ${taken.join("; ")}. Nothing was deployed; change this name or rule in the labels, see docs/services.md.`,
       );
     const before = await managers.use((manager) => listStackServices(manager, name));
     const changed = changedModes(name, parsed, before);
@@ -56,11 +56,11 @@ export async function deployApplication(
     if (silent.length > 0)
       throw new OperationError(`stack ${name}: ${silent.join("; ")}. Nothing was deployed; see docs/storage.md.`);
     const former = await managers.use((manager) => readDescription(manager, name));
-    const oldTasks = await managers.use((manager) => listStackTasks(manager, name));
+    const listUnready = await managers.use((manager) => watchNewTasks(manager, name));
+    const isForced = isChangedByHand(former, before);
     try {
-      const isChanged = !former.endsWith(servicesComment(before));
-      await deployStack(access, { ...spec, isForced: isChanged }, compose, values, logins);
-      await waitUntilSettled(managers, spec, new Set(oldTasks.map(({ ID }) => ID)));
+      const deployed = { name, deadlineSeconds: deadlineSeconds + settleSeconds, isForced, listUnready };
+      await deployStack(access, deployed, compose, values, logins);
     } catch (error) {
       const logs = await managers.use((manager) => readFailedLogs(manager, name)).catch(messageOf);
       const end = await rollBack(access, managers, { spec, hash, before, description: former, logins }).catch(

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { stackLabel } from "../../settings/names";
+import { replicasLabel, stackLabel } from "../../settings/names";
 import type { DockerNode } from "../connection/docker";
 import type { SwarmService } from "../swarm/services";
 import { createFiles, swarmFile } from "../swarm/stack-files";
@@ -8,15 +8,26 @@ import { createFiles, swarmFile } from "../swarm/stack-files";
 /** Name of the config of a stack that holds its description. The dot keeps it apart from the stack's own configs. */
 const recordName = ".deployed";
 
+const commentStart = "# services ";
+
 /**
- * A comment for the end of a description, with a hash of the services as they are after the deploy. A force-update is no
- * change. Whoever can read the description can read the services too.
+ * A comment for the end of a description, with a hash of the services as they are after the deploy. It leaves out what
+ * the autoscaler changes. Whoever can read the description can read the services too.
  */
 export function servicesComment(services: readonly SwarmService[]): string {
-  const specs = services
-    .map(({ Spec }) => JSON.stringify({ ...Spec, TaskTemplate: { ...Spec.TaskTemplate, ForceUpdate: 0 } }))
-    .sort();
-  return `# services ${createHash("sha256").update(specs.join()).digest("hex").slice(0, 8)}\n`;
+  const specs = services.map(({ Spec }) =>
+    JSON.stringify({
+      ...Spec,
+      Mode: Spec.Labels?.[replicasLabel] === undefined ? Spec.Mode : {},
+      TaskTemplate: { ...Spec.TaskTemplate, ForceUpdate: 0 },
+    }),
+  );
+  return `${commentStart}${createHash("sha256").update(specs.sort().join()).digest("hex").slice(0, 8)}\n`;
+}
+
+/** Whether somebody has changed the services since their description was stored. False if it has no hash of them. */
+export function isChangedByHand(description: string, services: readonly SwarmService[]): boolean {
+  return description.includes(`\n${commentStart}`) && !description.endsWith(servicesComment(services));
 }
 
 /** Reads the description that an application was last deployed from; empty if there is none. */

@@ -30,7 +30,7 @@ export async function storeSecret(environment: NodeJS.ProcessEnv, name: string, 
   const url = `${cloud.endpointOf(keyManager)}${pathOf(id)}/payload`;
   let reader: StoredSecret["credential"] | undefined;
   try {
-    // the list lets the least role read the secret
+    // the ACL lets the role "reader" read the secret
     await cloud.put(keyManager, `${pathOf(id)}/acl`, { read: { users: [cloud.userId] } });
     const rules = [{ service: keyManager, method: "GET", path: new URL(url).pathname }];
     reader = await createCredential(cloud, `${name}-${id}`, { role: "reader", rules });

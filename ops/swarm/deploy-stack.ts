@@ -12,7 +12,7 @@ import { refuseImages } from "./refuse-engines";
 import { isReachable, listNodes, removeUnusedEntries } from "./nodes";
 import { usersOfStackNetworks } from "./overlay-networks";
 import { runStackDeploy } from "./registry-logins";
-import { listStackServices } from "./services";
+import { listStackServices, type SwarmService } from "./services";
 import { removeUnusedFiles, createFiles, stackFiles, type FileValues, type SwarmFile } from "./stack-files";
 import { isDeployed, resolvedCompose, resolveImages, stackText, type StackText } from "./stack-images";
 import { failedRollout, unreadyReason, RolloutError, waitForServices } from "./stack-rollout";
@@ -27,11 +27,18 @@ const commandSeconds = 300;
 /** Seconds for which `docker stack rm` is repeated. */
 const removalSeconds = 60;
 
+/** A stack to deploy. */
+export interface DeploySpec extends StackSpec {
+  /** True to deploy the same text again, which undoes manual changes. Default: false. */
+  readonly isForced?: boolean;
+  /** Returns more reasons why services are not ready. Default: none. */
+  readonly listUnready?: (manager: DockerNode, services: readonly SwarmService[]) => Promise<readonly string[]>;
+}
+
 /**
  * Deploys a Docker stack with its configs and secrets, and waits until all of its tasks run. Does nothing if all
  * services were already deployed from the same text. An image is resolved to a digest only when its reference is new.
  *
- * @param spec with `isForced`, it also deploys the same text again. That undoes what somebody has changed by hand.
  * @param environment contains the values of the secrets.
  * @param logins logins to registries, which the services get for their images.
  * @throws OperationError when Docker gives up the rollout of a service, or when the deadline passes. The message
@@ -39,7 +46,7 @@ const removalSeconds = 60;
  */
 export async function deployStack(
   access: ClusterAccess,
-  spec: StackSpec & { readonly isForced?: boolean },
+  spec: DeploySpec,
   text: string,
   environment: FileValues,
   logins: RegistryLogins = {},
@@ -67,14 +74,15 @@ export async function deployStack(
  * @param goal what the stack should do, as in "stack traefik to run".
  * @throws OperationError as `waitForServices` does.
  */
-export async function waitForStack(managers: Managers, spec: StackSpec, goal: string): Promise<void> {
+export async function waitForStack(managers: Managers, spec: DeploySpec, goal: string): Promise<void> {
   const deployed = performance.now();
   await waitForServices(managers, spec, goal, async (manager) => {
     await removeUnusedEntries(manager);
     const services = await listStackServices(manager, spec.name);
     const failures = services.map(failedRollout).filter((why) => why !== undefined);
     if (failures.length > 0) throw new RolloutError(failures.join("; "));
-    return services.map((service) => unreadyReason(service, (performance.now() - deployed) / 1000));
+    const reasons = services.map((service) => unreadyReason(service, (performance.now() - deployed) / 1000));
+    return [...reasons, ...((await spec.listUnready?.(manager, services)) ?? [])];
   });
 }
 

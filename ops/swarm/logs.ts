@@ -43,7 +43,7 @@ export type LogAccess = Pick<ClusterOutputs, "access"> & { readonly logs: NonNul
  * @throws OperationError when the manager with the store, or the store itself, does not answer.
  */
 export async function searchLogs({ access, logs }: LogAccess, search: LogSearch): Promise<StoredLine[]> {
-  // the store takes a limit of 0 for none
+  // the store treats a limit of 0 as unlimited
   if (search.lines === 0) return [];
   const manager = access.managers.find(({ name }) => name === logs.node);
   if (manager === undefined)

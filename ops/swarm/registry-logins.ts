@@ -118,7 +118,7 @@ export async function logInServices(
     return given[registry] !== before[registry] && !isJob(service);
   };
   await withManager(access, async (manager) => {
-    // Docker takes each update for the version to roll back to, so a rollout that fails afterwards could not be undone
+    // each update overwrites the version that Docker rolls back to, so running rollouts must end first
     const services = await waitFor(
       { what: "rollouts to end", deadlineSeconds: rolloutSeconds, isFinal: () => true },
       async () => {

@@ -57,7 +57,7 @@ function printCertificates(
     issuer,
     serial,
     date(end),
-    failure?.error ?? (end === undefined ? "ordered" : end < Date.now() ? "expired" : "ok"),
+    [(end ?? Infinity) < Date.now() ? "expired" : undefined, failure?.error].filter(Boolean).join(": ") || "ok",
   ]);
   if (json === true) terminal.json(certificates);
   else terminal.out(align([["NAMES", "SOURCE", "ISSUER", "SERIAL", "EXPIRES", "STATE"], ...rows]));

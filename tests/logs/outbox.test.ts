@@ -68,7 +68,7 @@ describe("the outbox of the logs", () => {
     expect(sent).to.equal(`${lines.join("\n")}\n`);
   });
 
-  it("delivers lines that it cannot write, in order, and lets their reader wait for that", async () => {
+  it("sends lines in order if it cannot write them, and blocks the reader until they are sent", async () => {
     let sent = "";
     const outbox = make((text) => (sent += text));
     for (const line of ["1", "2"]) await outbox.add([line]);

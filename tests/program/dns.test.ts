@@ -61,7 +61,7 @@ describe("the program with DNS names", () => {
     expect(JSON.parse(configs.settings.content)).not.to.have.property("challengeUrl");
   });
 
-  it("proves them in Designate with a credential for the zone, after the names have their address", async () => {
+  it("uses Designate for the DNS challenge, and starts the issuer after the DNS records exist", async () => {
     const { recorder } = await run({ dns, tls: { acme: { names: ["*.shop.example"], dnsChallenge: true } } });
     const { inputs } = recorder.named("test-tls-acme-deploy");
     const issuer = (inputs["environment"] as Secret).value["SWARM_SECRET_TLS_ISSUER"] ?? "";

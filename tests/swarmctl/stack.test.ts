@@ -213,7 +213,7 @@ networks: {proxy: {external: true}}`,
       code: 1,
       stdout: "",
       stderr:
-        'stack shop-test: Traefik\'s http router "shop" belongs to the service shop_web; Traefik\'s http service "shop" belongs to the service shop_web. Nothing was deployed; use other names and rules in the labels, see docs/services.md.\n',
+        'stack shop-test: Traefik\'s http router "shop" belongs to the service shop_web; Traefik\'s http service "shop" belongs to the service shop_web. Nothing was deployed; change this name or rule in the labels, see docs/services.md.\n',
     });
     expect(manager.changes).to.deep.equal([]);
     manager.services = all;

@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import type { KnownReplicas } from "../../../autoscaler/loop/record";
-import { planReplicas, replicasLabel } from "../../../autoscaler/loop/replicas";
+import { planReplicas } from "../../../autoscaler/loop/replicas";
+import { replicasLabel } from "../../../settings/names";
 import type { SwarmService } from "../../../ops/swarm/services";
 import { ago, noon } from "../../support/autoscaler";
 import { LoopWorld } from "../../support/loop-world";

@@ -82,7 +82,7 @@ describe("the verbs that use logins", () => {
     expect(changes().map((change) => change.split("/")[2])).to.deep.equal(["hub", "new"]);
   });
 
-  it("wait for a rollout, which Docker could not undo afterwards", async () => {
+  it("wait for a running rollout before they change the login", async () => {
     const web = service("web", "nginx:1");
     fake.services = [{ ...web, UpdateStatus: { State: "updating" } }];
     const running = run("log-in-services", { name: "x", deadlineSeconds: 30 }, { variables });

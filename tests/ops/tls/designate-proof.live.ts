@@ -42,7 +42,7 @@ describe("a certificate by DNS, with a real authority and Designate", () => {
     await Promise.all([cloud.remove(), authority.stop()]);
   });
 
-  it("is for all names below one, and leaves no record behind, not even that of a killed issuer", async () => {
+  it("is issued for a wildcard name, and leaves no TXT record, not even a stale one", async () => {
     const dnsProof = designateProof(access);
     await dnsProof.create(record, "left behind");
     const account = { directory: authority.directory, privateKey: accountKey("5e".repeat(32)).privateKey, dnsProof };
@@ -61,7 +61,7 @@ describe("a certificate by DNS, with a real authority and Designate", () => {
     expect(await session.delete("dns", records.replace("/recordsets", "")).catch(messageOf)).to.include("401");
   });
 
-  it("names a zone that does not exist, and a login that cannot create the credential", async () => {
+  it("reports a missing zone, and a login that cannot create the credential", async () => {
     expect(await grantZone(operator, "test-dns", "none.example").catch(messageOf)).to.include(
       'settings.dns.zone: Designate has no zone "none.example"',
     );
