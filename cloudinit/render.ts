@@ -151,7 +151,7 @@ function writtenFiles(facts: NodeFacts): WrittenFile[] {
     ...(facts.joinToken === undefined
       ? []
       : [{ path: "/etc/swarm/join-token", permissions: "0600", content: facts.joinToken }]),
-    ...(facts.vaultAuthority === undefined ? [] : unwrapFiles(facts.vaultAuthority)),
+    ...(facts.vaultAuthority === undefined ? [] : unwrapFiles(facts.vaultAuthority, facts.joinToken)),
   ];
 }
 
@@ -170,8 +170,10 @@ function containersSlice({ isHardened }: NodeFacts): WrittenFile {
 }
 
 /** The files that let a node get its join token from Vault before it joins. */
-function unwrapFiles(authority: string): WrittenFile[] {
+function unwrapFiles(authority: string, token = ""): WrittenFile[] {
   return [
+    // a copy, because the update may overwrite the file with the join token
+    { path: "/etc/swarm/vault-token", permissions: "0600", content: token },
     { path: "/etc/swarm/vault.pem", permissions: "0644", content: authority },
     { path: "/usr/local/sbin/swarm-unwrap", permissions: "0755", content: files.unwrap },
     {

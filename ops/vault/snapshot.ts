@@ -30,18 +30,21 @@ export async function saveSnapshot(
 }
 
 /**
- * Replaces all data with that of a snapshot, then restarts all servers. The snapshot may come from another cluster, and
+ * Replaces all data with that of a snapshot, then restarts the servers that run. The snapshot may come from another cluster, and
  * without a restart the servers would keep their old keys in memory, for the data and for the connections between them.
  *
  * @throws OperationError when Vault refuses it, because it is damaged, the disk is full, or the servers could not
  *   unseal its data. Nothing was changed then.
  */
 export async function restoreSnapshot(
-  servers: readonly VaultServer[],
+  all: readonly VaultServer[],
   keys: readonly string[],
   path: string,
 ): Promise<void> {
-  const server = await activeServer(servers, activeSeconds);
+  const server = await activeServer(all, activeSeconds);
+  // the others get the data when they start
+  const states = await Promise.all(all.map((one) => sealStatusOf(one).catch(() => ({ sealed: true }))));
+  const servers = all.filter((one, index) => one === server || states[index]?.sealed === false);
   const token = await logInToVault(server, keys);
   try {
     // Not "snapshot-force", as Vault advises in its refusal: that would take data that nobody can unseal.

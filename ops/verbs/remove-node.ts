@@ -21,7 +21,7 @@ import type { SshConnection } from "../connection/ssh";
 import { isMissing } from "../connection/third-party-errors";
 import { startKeepalived, stopKeepalived } from "../swarm/keepalived";
 import type { NodeSpec } from "../../settings/specs";
-import { waitUntilSpare } from "./spare-servers";
+import { waitUntilSpare } from "../swarm/spare-servers";
 import { DeadlineError } from "../wait";
 
 /** What a removal needs to know about the node. `readySeconds` is for managers only. */

@@ -39,7 +39,7 @@ describe("swarm-unwrap with a real Vault", () => {
     mkdirSync(folder);
     const script = join(folder, "swarm-unwrap");
     const file = join(folder, "join-token");
-    writeFileSync(file, token);
+    for (const path of [file, join(folder, "vault-token")]) writeFileSync(path, token);
     writeFileSync(join(folder, "vault.pem"), vault.authority);
     // the first manager is down
     writeFileSync(join(folder, "node.env"), `MANAGERS="${first} ${name}"\n`);
@@ -58,6 +58,14 @@ describe("swarm-unwrap with a real Vault", () => {
     const second = await boot("second", token);
     expect(second).to.include({ status: 1, token: undefined });
     expect(second.output).to.include("it was used already, or has expired");
+  });
+
+  it("uses up its token even if the join token came over SSH first", async () => {
+    const token = await wrap(60);
+    const { script, file } = node("slow", token);
+    writeFileSync(file, joinToken);
+    expect(await runTool("sh", [script])).to.include({ status: 0 });
+    expect(await boot("thief", token)).to.include({ status: 1, token: undefined });
   });
 
   it("is refused with an old token", async () => {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { expect } from "chai";
 import { leaveConsulScript } from "../../ops/verbs/retire-managers";
-import { readyScripts } from "../../ops/verbs/spare-servers";
+import { readyScripts } from "../../ops/swarm/spare-servers";
 import { ConsulServers, type Answer } from "../support/consul-servers";
 import { guardSeconds, until } from "../support/until";
 

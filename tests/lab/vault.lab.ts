@@ -2,13 +2,16 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { askVault } from "../../ops/vault/ask";
+import { createAdminToken } from "../../ops/vault/login";
 import { withManagers } from "../../ops/connection/managers";
+import { readyScripts } from "../../ops/swarm/spare-servers";
 import { withVaultServers } from "../../ops/vault/server";
 import type { ClusterOutputs } from "../../settings/outputs";
 import { askConsul, consulVoters, writeToConsul } from "./support/consul";
 import { secondsUntil, secondsUntilAllReady, withoutManager } from "./support/faults";
-import { cloud, lab, servers } from "./support/lab";
+import { lab } from "./support/lab";
 import { onManager, onWorker } from "./support/on-manager";
+import { powerOn, signalServers } from "./support/power";
 import { logFolder, root, say } from "./support/run";
 import { allowUntilTomorrow, labConfiguration, LabStack } from "./support/stack";
 import { endWithCluster, startOnNewCloud, reportFailures } from "./support/suite";
@@ -112,10 +115,21 @@ describe("Vault on the lab", () => {
   });
 
   it("is back by itself after all nodes were reset at once", async () => {
-    const session = await cloud();
-    await Promise.all((await servers()).map(({ id }) => session.act(id, { reboot: { type: "HARD" } })));
-    const seconds = await secondsUntil("the secrets", 40, async () => (await readPassword(outputs)) === "without az3");
-    say(`all nodes are reset: secrets are back after ${seconds.toFixed(0)} s`);
+    const names = outputs.nodes.map(({ name }) => name);
+    await signalServers(names, "SIGKILL");
+    await powerOn(names);
+    const docker = await secondsUntil("Docker on a quorum of the managers", 40, async () => {
+      await onManager(outputs.access, "docker node ls --quiet");
+      return true;
+    });
+    const seconds = await secondsUntil(
+      "the secrets",
+      40,
+      async () => (await readPassword(outputs, 0)) === "without az3",
+    );
+    say(
+      `all nodes are reset: the swarm is back after ${docker.toFixed(0)} s, the secrets ${seconds.toFixed(0)} s later`,
+    );
     await secondsUntilAllReady(outputs.access);
     await secondsUntil("three servers", 20, () => areUnsealed(outputs));
   });
@@ -123,7 +137,7 @@ describe("Vault on the lab", () => {
   it("keeps all data, and so does Consul, while each manager is replaced in turn", async () => {
     for (const name of managers) {
       const others = withoutManager(outputs.access, name);
-      const token = await withVault(outputs, (_, made) => Promise.resolve(made));
+      const token = await withVault(outputs, (server) => createAdminToken(server, outputs.vault?.keys ?? []));
       const written = await withManagers(others, (connection) =>
         withVaultServers(others, ([server = expect.fail("no other manager")]) =>
           underWrites(
@@ -139,9 +153,16 @@ describe("Vault on the lab", () => {
         ),
       );
       outputs = await cluster.outputs();
-      await secondsUntil("three servers", 20, () => areUnsealed(outputs));
-      expect(Number(await readPassword(outputs)), "in Vault").to.be.at.least(written.Vault);
-      expect(Number(await askConsul(outputs, "kv/last?raw")), "in Consul").to.be.at.least(written.Consul);
+      for (const [service, script] of Object.entries(readyScripts))
+        await secondsUntil(
+          `${service} on ${name}`,
+          20,
+          async () => (await onManager(outputs.access, script, { name })).trim() === "ready",
+        );
+      // an outage as long as the replacement would mean that the other two servers had no quorum
+      for (const [store, { longestGap }] of Object.entries(written)) expect(longestGap, store).to.be.below(180);
+      expect(Number(await readPassword(outputs)), "in Vault").to.be.at.least(written.Vault.last);
+      expect(Number(await askConsul(outputs, "kv/last?raw")), "in Consul").to.be.at.least(written.Consul.last);
     }
     expect(await consulVoters(outputs)).to.deep.equal([...managers]);
     await withVault(outputs, (server, token) => writePassword(server, token, "without az3"));

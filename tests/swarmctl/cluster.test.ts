@@ -4,6 +4,7 @@ import { expect } from "chai";
 import { maintenanceLabel } from "../../settings/node-holds";
 import { FakeManager, outputsOf, swarmNode } from "../support/swarm";
 import { inBatches, swarmctlPath, TestProject, type Result } from "../support/swarmctl";
+import { until } from "../support/until";
 
 const cluster = "prod-swarm-alpha";
 const redirect = `--require ${join(__dirname, "..", "support", "with-fake-manager.cjs")}`;
@@ -145,6 +146,22 @@ describe("swarmctl on a cluster", () => {
       stdout: "",
       stderr: `${worker}: was already active.\n`,
     });
+  });
+
+  it("drains a manager only when the other servers of Vault are ready", async () => {
+    const name = `${cluster}-manager-az1-0`;
+    const { services, commandOutput } = manager;
+    const isDrained = (): boolean => manager.nodes.find(({ ID }) => ID === `id-${name}`)?.Spec.Availability === "drain";
+    const asked = (): number => manager.changes.filter((change) => change.includes("seal-status")).length;
+    manager.services = [{ ID: "vault", Version: { Index: 1 }, Spec: { Name: "vault_vault", Mode: { Global: {} } } }];
+    const everyManager = Object.fromEntries(outputs.access.managers.map(({ host }) => [host, port]));
+    const draining = project.runInProcess(["node", "drain", name], {}, everyManager);
+    await until("a question to Vault, or the drain", () => asked() > 0 || isDrained());
+    expect(isDrained()).to.equal(false);
+    manager.commandOutput = () => "ready\n";
+    expect([(await draining).code, isDrained()]).to.deep.equal([0, true]);
+    Object.assign(manager, { services, commandOutput });
+    await run("node", "activate", name);
   });
 
   it("keeps a node in maintenance until a person ends it", async () => {

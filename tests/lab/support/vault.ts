@@ -11,9 +11,10 @@ const secret = "secret/data/shop/db";
 export async function withVault<T>(
   { access, vault }: Pick<ClusterOutputs, "access" | "vault">,
   action: (server: VaultServer, token: string) => Promise<T>,
+  activeSeconds = answerSeconds,
 ): Promise<T> {
   return withVaultServers(access, async (all) => {
-    const server = await activeServer(all, answerSeconds);
+    const server = await activeServer(all, activeSeconds);
     return action(server, await logInToVault(server, vault?.keys ?? []));
   });
 }
@@ -22,11 +23,16 @@ export async function writePassword(server: VaultServer, token: string, password
   await askVault(server, secret, { method: "POST", token, body: { data: { password } } });
 }
 
-export async function readPassword(outputs: ClusterOutputs): Promise<unknown> {
-  return withVault(outputs, async (server, token) => {
-    const answer = await askVault(server, secret, { token });
-    return (answer as { data: { data: { password: unknown } } }).data.data.password;
-  });
+/** @param activeSeconds time to wait for an active server among the managers that answer now. */
+export async function readPassword(outputs: ClusterOutputs, activeSeconds?: number): Promise<unknown> {
+  return withVault(
+    outputs,
+    async (server, token) => {
+      const answer = await askVault(server, secret, { token });
+      return (answer as { data: { data: { password: unknown } } }).data.data.password;
+    },
+    activeSeconds,
+  );
 }
 
 /** Whether each manager has a server that has unsealed itself. */

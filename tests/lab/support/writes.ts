@@ -4,19 +4,25 @@ import { say } from "./run";
 /** Writes a value, or rejects. */
 export type Write = (value: string) => Promise<unknown>;
 
+export interface Written {
+  /** The last number that the store accepted. */
+  readonly last: number;
+  /** Longest time in seconds without a successful write. */
+  readonly longestGap: number;
+}
+
 /**
  * Writes growing numbers to stores while an action runs, one after the other, and prints the longest time without a
  * successful write.
  *
  * @param stores the write of each, by name.
- * @returns the last number that each store accepted.
  */
 export async function underWrites<Store extends string>(
   stores: Readonly<Record<Store, Write>>,
   action: () => Promise<void>,
-): Promise<Readonly<Record<Store, number>>> {
+): Promise<Readonly<Record<Store, Written>>> {
   let isOver = false;
-  const repeat = async (store: string, write: Write): Promise<[string, number]> => {
+  const repeat = async (store: string, write: Write): Promise<[string, Written]> => {
     let [accepted, acceptedAt, longest] = [0, Date.now(), 0];
     for (let number = 1; !isOver; number += 1) {
       const isAccepted = await write(String(number)).then(
@@ -28,7 +34,7 @@ export async function underWrites<Store extends string>(
       await setTimeout(1000);
     }
     say(`${store}: ${accepted} writes, the longest time without one ${(longest / 1000).toFixed(0)} s`);
-    return [store, accepted];
+    return [store, { last: accepted, longestGap: longest / 1000 }];
   };
   const writing = Promise.all(Object.entries<Write>(stores).map(([store, write]) => repeat(store, write)));
   try {
@@ -36,5 +42,5 @@ export async function underWrites<Store extends string>(
   } finally {
     isOver = true;
   }
-  return Object.fromEntries(await writing) as Record<Store, number>;
+  return Object.fromEntries(await writing) as Record<Store, Written>;
 }

@@ -6,7 +6,7 @@ import { initializeVault } from "../../../ops/vault/initialize";
 import { leaveVault } from "../../../ops/vault/leave";
 import { createAdminToken, logInToVault } from "../../../ops/vault/login";
 import { askVault, VaultRefusal } from "../../../ops/vault/ask";
-import { readyScripts } from "../../../ops/verbs/spare-servers";
+import { readyScripts } from "../../../ops/swarm/spare-servers";
 import { activeServer, sealStatusOf, type VaultServer } from "../../../ops/vault/server";
 import { restoreSnapshot, saveSnapshot } from "../../../ops/vault/snapshot";
 import { ownAddress, runTool } from "../../support/tools";
@@ -219,7 +219,10 @@ describe("three Vault servers with the stack's configuration", () => {
     await saveSnapshot(vault.servers, vault.setup.keys, path);
     const saved = last;
     await write("third");
+    // as on a drained manager
+    await vault.kill(names[2]);
     await restoreSnapshot(vault.servers, vault.setup.keys, path);
+    vault.start(names[2]);
     last = saved;
     await areBack(...names);
     await vault.kill(...names);

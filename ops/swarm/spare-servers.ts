@@ -3,7 +3,7 @@ import { majority } from "../../settings/quorum";
 import type { DockerNode } from "../connection/docker";
 import { onEveryManager } from "../connection/every-manager";
 import { OperationError } from "../errors";
-import { listServices } from "../swarm/services";
+import { listServices } from "./services";
 import { DeadlineError, Pending, waitFor } from "../wait";
 
 /**
@@ -23,10 +23,10 @@ export const readyScripts: Readonly<Record<string, string>> = {
 };
 
 /**
- * Waits until Vault and Consul can spare their servers on a manager whose disk is deleted next. The server on a
+ * Waits until Vault and Consul can spare their servers on a manager that is drained or deleted next. The server on a
  * manager that was just replaced may still be empty. Without this check, a rollout could delete all copies.
  *
- * @param manager any other manager.
+ * @param manager any manager.
  * @throws OperationError when too few other servers are ready after the deadline.
  */
 export async function waitUntilSpare(
