@@ -85,11 +85,15 @@ test_run() {
     printf '#!/bin/sh\ncase "$*" in *lab*) cat failure; exit 2 ;; *) echo "  1 passing" ;; esac\n' >"$checkout/node_modules/.bin/mocha"
     chmod -R +x "$checkout"/{bin,tests/node,lab,toolchain,node_modules/.bin}
     end=$(PATH=$checkout/bin:$PATH "$checkout/tests/run" 2>&1 | tail -n 3) && is "run: fails" failed succeeded
+    # phases that run at the same time end in any order
     is "run: the times in one line" \
-        "$(printf '%s N s, ' "${phases[@]}" all | sed 's/, lab N s/& FAILED/; s/, $//')" \
-        "$(head -n 1 <<<"$end" | sed 's/[0-9][0-9]* s/N s/g')"
+        "$(printf '%s N s\n' "${phases[@]}" all | sed 's/^lab N s/& FAILED/' | sort)" \
+        "$(head -n 1 <<<"$end" | sed 's/[0-9][0-9]* s/N s/g; s/, /\n/g' | sort)"
     is "run: the cause directly before the count" "lab: $(lab_failure | cause)" "$(sed -n 2p <<<"$end")"
     is "run: the count last" "$((${#phases[@]} - 1 + 2)) passed, 2 failed" "$(tail -n 1 <<<"$end")"
+    printf '#!/bin/sh\necho "FAIL a plugin"; exit 1\n' >"$checkout/toolchain/test.sh"
+    end=$(PATH=$checkout/bin:$PATH "$checkout/tests/run" 2>&1 | tail -n 3) && is "run: fails in the background" failed succeeded
+    is "run: no lab after a failure in the background" "plugins: FAIL a plugin" "$(sed -n 2p <<<"$end")"
     printf '#!/bin/sh\nyes "%s" | head -c 5000; exit 1\n' "$(printf 'a reason %.0s' {1..60})" | tee "$checkout/lab/lab" >"$checkout/bin/make"
     end=$(PATH=$checkout/bin:$PATH "$checkout/tests/run" 2>&1 | tail -n 4) && is "run: fails again" failed succeeded
     is "run: with two causes, too, all fits into 700 bytes" yes "$([ "$(wc -c <<<"$end")" -le 660 ] && grep -qc '^lab-down: ' <<<"$end" && echo yes)"
