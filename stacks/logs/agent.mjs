@@ -25,7 +25,7 @@ const firstHistoryMinutes = 60;
 const batchMilliseconds = 1000;
 const batchCharacters = 1024 * 1024;
 const storeMilliseconds = 30_000;
-/** Pause before what could not be read is tried again. */
+/** Pause before the journal is read again, and before what could not be read is tried again. */
 const retryMilliseconds = 5000;
 /** On a node that is drained, other containers stop together with the agent. It reads their last lines. */
 const lastLinesMilliseconds = 5000;
@@ -174,7 +174,8 @@ async function readJournal() {
     state.cursor = cursor;
     await makeRoom();
   }
-  throw new Error(`journalctl ended with ${await ended}`);
+  const code = await ended;
+  if (code !== 0) throw new Error(`journalctl ended with ${code}`);
 }
 
 async function keepReadingJournal() {

@@ -1,11 +1,11 @@
 // Reads the journal of a node as journalctl prints it.
 
 /**
- * Arguments for journalctl: from the known position on, without an end. Without "--merge", "--follow" leaves out what
- * was said before the last start of the node.
+ * Arguments for journalctl: all lines from the known position on. Not "--follow": it needs /proc to notice new lines, and
+ * the agent's chroot has none.
  */
 export const journalWords = ({ cursor, begin }) => [
-  "--merge", "--follow", "--no-tail", "--all", "--output=json", "--output-fields=MESSAGE,PRIORITY,SYSLOG_IDENTIFIER,_SYSTEMD_UNIT,CONTAINER_ID",
+  "--merge", "--quiet", "--all", "--output=json", "--output-fields=MESSAGE,PRIORITY,SYSLOG_IDENTIFIER,_SYSTEMD_UNIT,CONTAINER_ID",
   cursor === undefined ? `--since=@${Math.floor(Date.parse(begin) / 1000)}` : `--after-cursor=${cursor}`,
 ];
 

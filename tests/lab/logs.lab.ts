@@ -7,12 +7,15 @@ import { labConfiguration, LabStack } from "./support/stack";
 import { buildStockImages, endWithCluster, startOnNewCloud, reportFailures } from "./support/suite";
 import { swarmctl } from "./support/swarmctl";
 
+/** Three nodes: two processors cannot emulate six that start monitoring and logs, and tasks stay "starting" for minutes. */
 const cluster = new LabStack("lab", {
   ...labConfiguration(),
   "swarm:monitoring": {},
+  "swarm:managers": 1,
   "swarm:managerFlavor": "c1.medium",
+  "swarm:workerGroups": { az1: { min: 1, max: 1 }, az2: { min: 1, max: 1 } },
 });
-const worker = "lab-worker-az1-0";
+const worker = "lab-worker-az2-0";
 const awaySeconds = 300;
 
 /** Starts a service on a worker that prints a number each second, and ends after the last one. */
@@ -52,6 +55,10 @@ describe("the logs on the lab", () => {
     // each agent begins with an hour of its node's journal
     for (const { name } of nodes)
       await secondsUntil(`lines of ${name}`, 10, async () => (await search(name, "--unit=docker")).length > 0);
+    await onManager(access, "logger --tag probe a new line");
+    await secondsUntil("a new line of the journal", 10, async () =>
+      (await search("lab-manager-az1-0", "--since=15m")).includes("a new line"),
+    );
     // as ever
     expect(await onManager(access, "docker service logs --raw short")).to.equal(`${numbers(5).join("\n")}\n`);
   });

@@ -28,7 +28,7 @@ describe("the agent of the logs, with a real store, engine and journal", () => {
   const startAgent = (): void => {
     agent = store.agent("w1", {
       DOCKER_SOCKET: socket,
-      JOURNALCTL: `journalctl --directory=${folder}/run/log/journal`,
+      JOURNALCTL: `unshare --mount sh ${folder}/journalctl`,
       PORT: String(port),
     });
   };
@@ -41,6 +41,9 @@ describe("the agent of the logs, with a real store, engine and journal", () => {
   const texts = (lines: readonly Line[]): string[] => lines.map(({ _msg }) => _msg);
 
   before(async () => {
+    // without /proc, as in the agent's chroot
+    const journalctl = `mount -t tmpfs tmpfs /proc && exec journalctl --directory=${folder}/run/log/journal "$@"`;
+    writeFileSync(join(folder, "journalctl"), journalctl);
     journal = new Background("unshare", journald(folder));
     await Promise.all([engines.startAll(["w1"]), store.start()]);
     shellRoot(join(folder, "root"));
