@@ -47,8 +47,13 @@ import {
   whileOutOfReach,
 } from "./support/network-probes";
 
-/** `make soak` proves all, `make test` what fits into an hour. */
+/** `make soak` proves all, `make test` what fits into its time on a slow machine (docs/decisions/0065-test-time.md). */
 const isSoak = process.env["SOAK"] === "1";
+
+/** A step that only `make soak` runs. No other step may depend on it. */
+function inSoak(title: string, step: () => Promise<void>): void {
+  if (isSoak) it(title, step);
+}
 
 /** `make soak` begins with the dashboard on, which an edit takes away under traffic. */
 const cluster = new LabStack("lab", { ...labConfiguration(), "swarm:dashboard": isSoak });
@@ -282,7 +287,7 @@ describe("a cluster on the lab", () => {
     restore();
   });
 
-  it("tells of a version that does not run, and stays with the one before: no request fails", async () => {
+  inSoak("tells of a version that does not run, and stays with the one before: no request fails", async () => {
     // an image that the registry has, and that ends immediately: it finds no configuration
     const restore = cluster.editConfig((config) => {
       config["swarm:images"] = { ...(config["swarm:images"] as object), whoami: "prom/alertmanager:v0.28.1" };
@@ -308,14 +313,14 @@ describe("a cluster on the lab", () => {
     });
   });
 
-  it("plans while OpenStack's API is slow", async () => {
+  inSoak("plans while OpenStack's API is slow", async () => {
     await whileStalled("neutron-server", 20, async () => {
       const { seconds } = await cluster.pulumi("preview", "--expect-no-changes");
       say(`preview with Neutron silent for 20 s: ${Math.round(seconds)} s`);
     });
   });
 
-  it("touches no running node when image, flavor, user data or key change, and counts the stale ones", async () => {
+  inSoak("touches no running node when image, flavor, user data or key change, and counts the stale ones", async () => {
     const before = (await servers()).map(({ id }) => id).sort();
     const restore = cluster.editConfig((config) => {
       Object.assign(config, {
@@ -372,7 +377,7 @@ describe("a cluster on the lab", () => {
     expect(await socketProxyAnswers(access), "of the socket proxy").to.deep.equal({ read: 200, write: 405 });
   });
 
-  it("answers every request while Traefik cannot reach a task that it has in its list", async () => {
+  inSoak("answers every request while Traefik cannot reach a task that it has in its list", async () => {
     const { access, demoUrl: url = "" } = await cluster.outputs();
     await whileOutOfReach(access, "demo_whoami", async (node) => {
       const tally = await underTraffic(url, "a task out of reach", () => sleep(45_000), 200);
@@ -411,7 +416,7 @@ describe("a cluster on the lab", () => {
     expect((await servers()).find(({ name }) => name === "lab-worker-az1-1")?.zone).to.equal("az1");
   });
 
-  it("refuses the state of before, and touches nothing; with --adopt it continues from there", async () => {
+  inSoak("refuses the state of before, and touches nothing; with --adopt it continues from there", async () => {
     const swarm = async (): Promise<unknown> =>
       (await cluster.nodes())
         .map(({ ID, Spec, Status: { State } }) => ({ ID, Spec, State }))
@@ -546,7 +551,7 @@ docker service scale --detach demo_whoami=5`,
       "systemctl start docker.socket docker.service",
     ],
   ] as const) {
-    it(`moves the ingress address when ${what} on its holder, and back`, async () => {
+    inSoak(`moves the ingress address when ${what} on its holder, and back`, async () => {
       const { access, demoUrl: url = "" } = await cluster.outputs();
       const first = access.managers[0]?.name ?? "";
       await secondsUntilHeld(

@@ -43,7 +43,7 @@ describe("the journal of a node", () => {
 
   it("is read on from the last position, at first from a time", () => {
     const begin = "2026-12-01T10:00:00.123000000Z";
-    expect(files.journalWords({ begin })).to.include("--since=@1796119200").and.include("--no-tail");
+    expect(files.journalWords({ begin })).to.include("--since=@1796119200").and.not.to.include("--follow");
     expect(files.journalWords({ begin, cursor: "s=1;i=2" }).at(-1)).to.equal("--after-cursor=s=1;i=2");
   });
 });
