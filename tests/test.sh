@@ -78,7 +78,7 @@ test_run() {
     mapfile -t phases < <(sed '/^soak()/,/^}/d' "$here/run" | grep -oP '^ *phase \K[a-z-]+')
     mkdir -p "$checkout"/{tests/node,lab/images,toolchain,node_modules/.bin,bin}
     cp "$here/run" "$here/cause" "$checkout/tests"
-    for one in bin/npm bin/make tests/node/run lab/install-packages lab/lab lab/images/build lab/images/check toolchain/test.sh; do
+    for one in bin/npm bin/make bin/unshare tests/node/run lab/install-packages lab/lab lab/images/build lab/images/check toolchain/test.sh; do
         printf '#!/bin/sh\necho "1 passing"\n' >"$checkout/$one"
     done
     lab_failure >"$checkout/failure"

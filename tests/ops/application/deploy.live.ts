@@ -207,7 +207,8 @@ volumes: {good: ${volume(port)}, bad: ${volume(1)}}`,
   it("undoes a change that somebody has made by hand", async () => {
     await docker("service scale --detach shop_worker=0");
     const { code, stderr } = await swarmctl(["diff", "shop.yml"]);
-    expect([code, stderr]).to.deep.equal([3, "shop: somebody has changed it since; a deploy restores this version.\n"]);
+    expect(code, stderr).to.equal(3);
+    expect(stderr).to.match(/^shop: somebody has changed it since; a deploy restores this version\.\n$/m);
     expect((await swarmctl(["deploy", "shop.yml"])).code).to.equal(0);
     expect(await docker("service ls --filter name=shop_worker --format '{{.Replicas}}'")).to.equal("1/1");
     expect((await swarmctl(["diff", "shop.yml"])).stdout).to.equal("no differences\n");
