@@ -51,9 +51,7 @@ import {
 const isSoak = process.env["SOAK"] === "1";
 
 /** A step that only `make soak` runs. No other step may depend on it. */
-function inSoak(title: string, step: () => Promise<void>): void {
-  if (isSoak) it(title, step);
-}
+const inSoak = (title: string, step: () => Promise<void>): unknown => isSoak && it(title, step);
 
 /** `make soak` begins with the dashboard on, which an edit takes away under traffic. */
 const cluster = new LabStack("lab", { ...labConfiguration(), "swarm:dashboard": isSoak });
