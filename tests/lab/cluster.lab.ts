@@ -66,9 +66,6 @@ const nodes: Readonly<Record<string, string>> = {
   "lab-worker-az3-0": "az3",
 };
 
-/** The client namespace's address, which no administrator has. */
-const clientAddress = "172.24.4.2";
-
 async function demoUrl(): Promise<string> {
   return (await cluster.outputs()).demoUrl ?? "";
 }
@@ -219,7 +216,8 @@ describe("a cluster on the lab", () => {
   it("answers 500 requests, from at least two nodes", async () => {
     const tally = await sendRequests(await demoUrl(), 500);
     say(`500 requests: ${tally.seconds.toFixed(1)} s, ${JSON.stringify(tally.hosts)}`);
-    expect(tally.clients, "addresses that the service sees").to.deep.equal({ [clientAddress]: 500 });
+    // the client namespace's address, which no administrator has
+    expect(tally.clients, "addresses that the service sees").to.deep.equal({ "172.24.4.2": 500 });
     expect(tally.failures).to.deep.equal({});
     expect(tally.answered).to.equal(500);
     expect(Object.keys(tally.hosts)).to.have.length.of.at.least(2);
@@ -283,6 +281,7 @@ describe("a cluster on the lab", () => {
     expect(await refusal(cluster.up())).to.include('stack demo: cannot resolve the image "traefik/whoami:v0"');
     expect(await serviceVersions()).to.equal(before);
     restore();
+    await cluster.up();
   });
 
   inSoak("tells of a version that does not run, and stays with the one before: no request fails", async () => {
