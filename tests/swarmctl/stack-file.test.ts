@@ -2,6 +2,7 @@ import { expect } from "chai";
 import { SettingsError } from "../../settings/errors";
 import { UsageError } from "../../swarmctl/errors";
 import { readConfig, settingsIn, withPlaces } from "../../swarmctl/stack-file";
+import { withinCpuDeadline } from "../support/cpu-time";
 
 const file = "Pulumi.x.yaml";
 const good = `config:
@@ -94,15 +95,6 @@ describe("readConfig", () => {
 });
 
 describe("the time for a large file", () => {
-  // the machine may be busy, so only the processor's time counts
-  const secondsOf = (work: () => void): number => {
-    const before = process.cpuUsage();
-    work();
-    const { user, system } = process.cpuUsage(before);
-    return (user + system) / 1e6;
-  };
-  const maxSeconds = 5;
-
   it("grows with its size, for unknown keys, wrong items and groups", () => {
     const numbers = Array.from({ length: 10_000 }, (_, index) => index);
     const cases = [
@@ -116,7 +108,7 @@ describe("the time for a large file", () => {
     ];
     for (const { text, minFaults } of cases) {
       let faults: readonly { readonly place?: string }[] = [];
-      const seconds = secondsOf(() => {
+      withinCpuDeadline(() => {
         try {
           settingsIn(text, file);
         } catch (error) {
@@ -125,7 +117,6 @@ describe("the time for a large file", () => {
         }
       });
       expect(faults.length).to.be.at.least(minFaults);
-      expect(seconds).to.be.below(maxSeconds);
     }
   });
 });
