@@ -10,7 +10,7 @@ import { Pending, waitFor } from "../wait";
 import { composeForEngine } from "./compose-for-engine";
 import { refuseImages } from "./refuse-engines";
 import { isReachable, listNodes, removeUnusedEntries } from "./nodes";
-import { usersOfStackNetworks } from "./overlay-networks";
+import { usersOfStackNetworks, waitForRemovedNetworks } from "./overlay-networks";
 import { runStackDeploy } from "./registry-logins";
 import { listStackServices, type SwarmService } from "./services";
 import { removeUnusedFiles, createFiles, stackFiles, type FileValues, type SwarmFile } from "./stack-files";
@@ -103,6 +103,7 @@ async function deployIfNew(
     return;
   await refuseImages(manager, text.stack, [...text.images.values()]);
   const images = await resolveImages(manager, text, services, logins);
+  if (services.length === 0) await waitForRemovedNetworks(manager, text.stack);
   await createFiles(manager, text.stack, files);
   // the images are resolved already; Docker would ask the registry again, and drop the digest if it got no answer
   // (docker/cli#787)

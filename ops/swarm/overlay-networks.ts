@@ -39,7 +39,7 @@ const endingSeconds = 120;
 export async function listSettledOverlays(
   manager: Pick<DockerNode, "api">,
   names: readonly string[],
-  say: (line: string) => void,
+  say: (line: string) => void = (line) => process.stderr.write(`${line}\n`),
 ): Promise<NetworkInspectInfo[]> {
   const what = "containers of removed services to stop, because their networks may be removed too";
   let latest: NetworkInspectInfo[] = [];
@@ -62,6 +62,17 @@ export async function listSettledOverlays(
     if (error instanceof DeadlineError) return latest;
     throw error;
   });
+}
+
+/**
+ * Waits until a manager's engine no longer lists the networks of a stack that was just removed. While it does,
+ * `docker stack deploy` does not create them, and then fails with "network not found".
+ */
+export async function waitForRemovedNetworks(manager: Pick<DockerNode, "api">, stack: string): Promise<void> {
+  const names = (await listOverlays(manager))
+    .filter(({ Labels }) => Labels?.[stackLabel] === stack)
+    .map(({ Name }) => Name);
+  if (names.length > 0) await listSettledOverlays(manager, names);
 }
 
 /** Returns true if containers on the manager use a network, or if the network is being removed right now. */

@@ -29,6 +29,29 @@ describe("deploy-stack", () => {
     ]);
   });
 
+  it("waits until the network of a stack that was just removed is gone", async () => {
+    const Labels = { "com.docker.stack.namespace": "x" };
+    fake.networks = [{ Id: "n", Name: "x_default", Labels, Containers: { ending: {} } }];
+    // the first request is for the stack's services, the others are checks of the network
+    let requests = 0;
+    fake.onServicesRequest = () => {
+      requests += 1;
+      if (requests === 3) fake.networks = [];
+    };
+    fake.digests.set("x:1", "sha256:11");
+    let networksAtDeploy: unknown;
+    fake.commandOutput = (command) => {
+      if (!command.includes("stack deploy")) return "";
+      networksAtDeploy = fake.networks;
+      const ServiceStatus = { RunningTasks: 1, DesiredTasks: 1 };
+      fake.services = [{ ID: "x", Version: { Index: 1 }, Spec: { Name: "x_x" }, ServiceStatus }];
+      return "";
+    };
+    const stdin = "services:\n  x:\n    image: x:1\n";
+    const { code, stderr } = await run("deploy-stack", { name: "x", deadlineSeconds: 30 }, { stdin });
+    expect([code, stderr, networksAtDeploy]).to.deep.equal([0, "", []]);
+  });
+
   describe("for a stack that is deployed already", () => {
     const compose = (one: string, two = "two:2"): string =>
       `services:\n  one:\n    image: ${one}\n  two:\n    image: ${two}\n`;
