@@ -22,6 +22,9 @@ export const readyScripts: Readonly<Record<string, string>> = {
     `awk 'NR == 1 { id = $1 } $2 == id && $5 == "true" { print "ready" }'`,
 };
 
+/** Deadline in seconds for a script. A manager whose Docker hangs counts as not ready, and the others still count. */
+const scriptSeconds = 45;
+
 /**
  * Waits until Vault and Consul can spare their servers on a manager that is drained or deleted next. The server on a
  * manager that was just replaced may still be empty. Without this check, a rollout could delete all copies.
@@ -40,7 +43,7 @@ export async function waitUntilSpare(
   for (const [service, script] of Object.entries(readyScripts)) {
     if (!running.has(service)) continue;
     await waitFor({ what: `${needed} other servers of ${service}`, deadlineSeconds }, async () => {
-      const answers = await onEveryManager(access, ["sudo", "sh", "-c", script]);
+      const answers = await onEveryManager(access, ["sudo", "timeout", String(scriptSeconds), "sh", "-c", script]);
       const stateOf = new Map(answers.map((answer) => [answer.name, answer.output?.trim()]));
       if (stateOf.get(name) === "empty") return true;
       const others = [...stateOf].filter(([other]) => other !== name);

@@ -18,9 +18,6 @@ export interface VaultServer extends VaultEndpoint {
 /** Port for those who are logged in on the manager (stacks/vault/server.hcl). */
 const localPort = 8202;
 
-/** Deadline in seconds for the restart of a server. */
-const restartSeconds = 60;
-
 /** Deadline in seconds for a script. */
 export const scriptSeconds = 600;
 
@@ -52,7 +49,7 @@ export function vaultServerOn(ssh: SshConnection): VaultServer {
     agent: new ForwardAgent(ssh, localPort),
     run: (script) => ssh.run(["sudo", "sh", "-c", script], { timeoutSeconds: scriptSeconds }),
     restart: async () => {
-      await ssh.run(["sudo", "sh", "-c", restartScript], { timeoutSeconds: restartSeconds });
+      await ssh.run(["sudo", "sh", "-c", restartScript], { timeoutSeconds: scriptSeconds });
     },
   };
 }

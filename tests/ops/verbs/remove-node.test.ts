@@ -74,7 +74,8 @@ describe("remove-node", () => {
       expect(stderr).to.include(`${first}: ${service} would lose its quorum, and maybe its data; see `);
       expect(stderr).to.include(`not ready on ${second}, ${access.managers[2]?.name ?? ""}`);
       expect(changes().filter((change) => /POST|DELETE|keepalived/.test(change))).to.deep.equal([]);
-      fake.commandOutput = () => "ready\n";
+      // without its own deadline, a script on a manager whose Docker hangs would discard the answers of the others
+      fake.commandOutput = (command) => (command.startsWith("sudo timeout ") ? "ready\n" : "");
       expect((await run("remove-node", spec)).code).to.equal(0);
       expect(changes().at(-1)).to.equal(`DELETE /nodes/id-${first} `);
     });
