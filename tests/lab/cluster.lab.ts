@@ -1,13 +1,15 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
-import { listNodes, whyNotReady } from "../../ops/swarm/nodes";
+import { withManagers } from "../../ops/connection/managers";
+import { whyNotReady } from "../../ops/swarm/nodes";
 import { planAddresses } from "../../settings/addresses";
 import { parseSettings } from "../../settings/parse";
 import { proveBackend } from "../support/backend";
 import { proveSharedHostName } from "../support/shared-host-name";
 import { badConfigurations } from "../support/bad-configurations";
 import { goodConfiguration } from "../support/settings";
+import { managerFaults } from "./manager-faults";
 import { repairs } from "./repairs";
 import { planGuard } from "./plan-guard";
 import { platformServices } from "./platform-services";
@@ -15,22 +17,18 @@ import { rollout } from "./rollout";
 import { scalingKeepsTasks } from "./scaling-keeps-tasks";
 import { secondCluster } from "./second-cluster";
 import {
-  giveAddressTo,
   killPulumi,
-  waitForLeader,
   nameOf,
   listNotReady,
   runningOn,
   secondsUntil,
-  secondsUntilHeld,
   secondsUntilSwarm,
-  stopDockerForced,
   whileStalled,
   whileUnreachable,
   withoutManager,
   writeToSwarm,
 } from "./support/faults";
-import { cloud, holdings, lab, servers } from "./support/lab";
+import { holdings, lab, servers } from "./support/lab";
 import { readMachineState, type MachineState } from "./support/machine";
 import { onManager } from "./support/on-manager";
 import { logFolder, refusal, say } from "./support/run";
@@ -39,13 +37,7 @@ import { labBackend, labConfiguration, LabStack } from "./support/stack";
 import { expectNothing, reportFailures } from "./support/suite";
 import { swarmctl } from "./support/swarmctl";
 import { sendRequests, failures, underTraffic } from "./support/traffic";
-import {
-  metadataAnswers,
-  findOpenPorts,
-  socketProxyAnswers,
-  traefikContainer,
-  whileOutOfReach,
-} from "./support/network-probes";
+import { metadataAnswers, findOpenPorts, socketProxyAnswers, whileOutOfReach } from "./support/network-probes";
 
 /** `make soak` proves all, `make test` what fits into its time on a slow machine (docs/decisions/0065-test-time.md). */
 const isSoak = process.env["SOAK"] === "1";
@@ -53,18 +45,28 @@ const isSoak = process.env["SOAK"] === "1";
 /** A step that only `make soak` runs. No other step may depend on it. */
 const inSoak = (title: string, step: () => Promise<void>): unknown => isSoak && it(title, step);
 
-/** `make soak` begins with the dashboard on, which an edit takes away under traffic. */
-const cluster = new LabStack("lab", { ...labConfiguration(), "swarm:dashboard": isSoak });
+/**
+ * `make soak` builds the cluster of `make up`, with the dashboard, which an edit takes away under traffic. `make test`
+ * starts with three nodes, and adds two managers later: two slow cores cannot emulate six nodes that lose no request.
+ */
+const shape = isSoak
+  ? { "swarm:dashboard": true }
+  : { "swarm:managers": 1, "swarm:workerGroups": { az1: { min: 1, max: 1 }, az2: { min: 1, max: 1 } } };
+const cluster = new LabStack("lab", { ...labConfiguration(), ...shape });
 
-/** Its nodes: name → zone. */
-const nodes: Readonly<Record<string, string>> = {
+const laterManagers = { "lab-manager-az2-0": "az2", "lab-manager-az3-0": "az3" };
+
+/** The nodes that the cluster should have now: name → zone. */
+const nodes: Record<string, string> = {
   "lab-manager-az1-0": "az1",
-  "lab-manager-az2-0": "az2",
-  "lab-manager-az3-0": "az3",
   "lab-worker-az1-0": "az1",
   "lab-worker-az2-0": "az2",
-  "lab-worker-az3-0": "az3",
+  ...(isSoak ? { ...laterManagers, "lab-worker-az3-0": "az3" } : {}),
 };
+
+function namesOf(role: "manager" | "worker"): string[] {
+  return Object.keys(nodes).filter((name) => name.includes(role));
+}
 
 async function demoUrl(): Promise<string> {
   return (await cluster.outputs()).demoUrl ?? "";
@@ -94,10 +96,33 @@ async function expectNothingTwice(): Promise<void> {
     held["ports"]?.filter((name) => name !== ""),
     "named ports",
   ).to.have.members([...Object.keys(nodes), "lab-ingress"]);
-  expect(held["floatingips"], "floating IPs").to.have.length(4);
+  expect(held["floatingips"], "floating IPs").to.have.length(namesOf("manager").length + 1);
   expect(held["security-groups"], "security groups").to.have.members(["lab-nodes", "lab-managers", "lab-workers"]);
   for (const kind of ["networks", "subnets", "routers"]) expect(held[kind], kind).to.deep.equal(["lab"]);
   expect(held["server groups"], "server groups").to.have.length(1);
+}
+
+/** Each node is in its zone, ready and labelled, and all managers vote. */
+async function expectNodes(): Promise<void> {
+  expect(Object.fromEntries((await servers()).map(({ name, zone }) => [name, zone]))).to.deep.equal(nodes);
+  await expectNothingTwice();
+  const states = await cluster.nodes();
+  const reachability = states
+    .filter(({ Spec }) => Spec.Role === "manager")
+    .map(({ ManagerStatus }) => (ManagerStatus?.Leader === true ? "leader" : ManagerStatus?.Reachability));
+  expect(reachability.sort()).to.deep.equal(
+    namesOf("manager").map((_, index) => (index === 0 ? "leader" : "reachable")),
+  );
+  for (const [name, zone] of Object.entries(nodes)) {
+    const named = states.filter(({ Description }) => Description?.Hostname === name);
+    const role = name.includes("manager") ? "manager" : "worker";
+    expect(whyNotReady(role, named), name).to.equal(undefined);
+    expect(named[0]?.Spec.Labels, name).to.deep.equal({
+      az: zone,
+      ordinal: "0",
+      ...(role === "manager" ? { group: "managers", monitoring: "false" } : { group: zone }),
+    });
+  }
 }
 
 /**
@@ -177,26 +202,10 @@ describe("a cluster on the lab", () => {
     });
   }
 
-  it("builds it: three managers in three zones, a ready and labelled worker in each", async () => {
+  it("builds it: each node is in its zone, ready and labelled", async () => {
     const { seconds } = await cluster.up();
     say(`up: ${Math.round(seconds)} s`);
-    expect(Object.fromEntries((await servers()).map(({ name, zone }) => [name, zone]))).to.deep.equal(nodes);
-    await expectNothingTwice();
-    const states = await cluster.nodes();
-    const reachability = states
-      .filter(({ Spec }) => Spec.Role === "manager")
-      .map(({ ManagerStatus }) => (ManagerStatus?.Leader === true ? "leader" : ManagerStatus?.Reachability));
-    expect(reachability.sort()).to.deep.equal(["leader", "reachable", "reachable"]);
-    for (const [name, zone] of Object.entries(nodes)) {
-      const named = states.filter(({ Description }) => Description?.Hostname === name);
-      const role = name.includes("manager") ? "manager" : "worker";
-      expect(whyNotReady(role, named), name).to.equal(undefined);
-      expect(named[0]?.Spec.Labels, name).to.deep.equal({
-        az: zone,
-        ordinal: "0",
-        ...(role === "manager" ? { group: "managers", monitoring: "false" } : { group: zone }),
-      });
-    }
+    await expectNodes();
     const { access, madeWith } = await cluster.outputs();
     const bridges = await onManager(
       access,
@@ -221,20 +230,6 @@ describe("a cluster on the lab", () => {
     expect(tally.failures).to.deep.equal({});
     expect(tally.answered).to.equal(500);
     expect(Object.keys(tally.hosts)).to.have.length.of.at.least(2);
-  });
-
-  it("is healthy by all checks of swarmctl doctor, which reach every zone with packets of the overlay's full size", async () => {
-    const { stdout, seconds } = await swarmctl(cluster, "doctor", cluster.name, `--stack=${cluster.name}`);
-    say(`swarmctl doctor: ${seconds.toFixed(1)} s, ${stdout.trim().split("\n").at(-1) ?? ""}`);
-    for (const check of [
-      "overlay-mtu",
-      "overlay-dns",
-      "published-ports",
-      "ingress-holder",
-      "ingress-outside",
-      "quotas",
-    ])
-      expect(stdout, check).to.match(new RegExp(`^ok +${check} `, "m"));
   });
 
   it("has nothing to change after an update", async () => {
@@ -456,13 +451,11 @@ describe("a cluster on the lab", () => {
     const { access } = await cluster.outputs();
     // new replicas go to the worker that is to leave, wherever the old ones are: a worker that was not Ready once lost
     // its own to others
-    const others = Object.keys(nodes)
-      .filter((name) => name.includes("worker"))
-      .join(" ");
+    const others = namesOf("worker").join(" ");
     await onManager(
       access,
       `for node in ${others}; do docker node update --availability pause $node; done
-docker service scale --detach demo_whoami=5`,
+docker service scale --detach demo_whoami=4`,
     );
     await secondsUntilSwarm(access, "a replica on the worker that is to leave", 15, async (manager) =>
       (await runningOn(manager, "demo_whoami")).includes("lab-worker-az1-1"),
@@ -495,108 +488,44 @@ docker service scale --detach demo_whoami=5`,
     await onManager(access, "docker service scale --detach demo_whoami=3");
   });
 
-  it("continues when the leader's machine dies, and takes it back", async () => {
-    const { access, demoUrl: url = "" } = await cluster.outputs();
-    const leader = await waitForLeader(access);
-    const { id } = (await servers()).find(({ name }) => name === leader) ?? expect.fail(`no server ${leader}`);
-    const others = withoutManager(access, leader);
-    await giveAddressTo(access, leader, vip);
-    const tally = await underTraffic(url, `the death of ${leader}`, async () => {
-      // Nova pulls the plug and starts it again
-      await (await cloud()).act(id, { reboot: { type: "HARD" } });
-      const dead = Date.now();
-      const since = (): string => `${((Date.now() - dead) / 1000).toFixed(1)} s after its death`;
-      const moved = secondsUntilHeld(
-        others,
-        vip,
-        "the ingress address to be another manager's",
-        10,
-        (holders) => holders.length === 1,
-      ).then(() => {
-        say(`the ingress address has moved: ${since()}`);
+  if (!isSoak)
+    it("grows from one manager to three, one in each zone", async () => {
+      cluster.editConfig((config) => {
+        config["swarm:managers"] = 3;
       });
-      await secondsUntilSwarm(others, "a write to the swarm", 10, async (manager) => {
-        await writeToSwarm(manager);
-        return true;
-      });
-      say(`the swarm takes writes again: ${since()}`);
-      await moved;
-      await secondsUntilSwarm(others, `${leader} to be seen as down`, 10, async (manager) =>
-        (await listNotReady(manager)).includes(leader),
-      );
-      say(`${leader} is seen as down: ${since()}`);
-      await secondsUntilSwarm(
-        others,
-        `${leader} to be back`,
-        30,
-        async (manager) =>
-          whyNotReady(
-            "manager",
-            (await listNodes(manager)).filter((node) => nameOf(node) === leader),
-          ) === undefined,
-      );
-      say(`${leader} is back: ${since()}`);
+      Object.assign(nodes, laterManagers);
+      const { seconds } = await cluster.up();
+      say(`two more managers: ${Math.round(seconds)} s`);
+      await expectNodes();
     });
-    expect(tally.longestGap, "seconds without an answer").to.be.below(180);
+
+  it("is healthy by all checks of swarmctl doctor, which reach every zone with packets of the overlay's full size", async () => {
+    const { stdout, seconds } = await swarmctl(cluster, "doctor", cluster.name, `--stack=${cluster.name}`);
+    say(`swarmctl doctor: ${seconds.toFixed(1)} s, ${stdout.trim().split("\n").at(-1) ?? ""}`);
+    for (const check of [
+      "overlay-mtu",
+      "overlay-dns",
+      "published-ports",
+      "ingress-holder",
+      "ingress-outside",
+      "quotas",
+    ])
+      expect(stdout, check).to.match(new RegExp(`^ok +${check} `, "m"));
   });
 
-  for (const [what, stop, start] of [
-    ["Traefik hangs", `docker pause ${traefikContainer}`, `docker unpause ${traefikContainer} || true`],
-    [
-      "Docker dies and leaves its networks' devices behind",
-      stopDockerForced,
-      "systemctl start docker.socket docker.service",
-    ],
-  ] as const) {
-    inSoak(`moves the ingress address when ${what} on its holder, and back`, async () => {
-      const { access, demoUrl: url = "" } = await cluster.outputs();
-      const first = access.managers[0]?.name ?? "";
-      await secondsUntilHeld(
-        access,
-        vip,
-        `the address to be with ${first}, whose priority is the highest`,
-        20,
-        (holders) => holders.join() === first,
-      );
-      await underTraffic(url, what, async () => {
-        await onManager(access, stop, { name: first });
-        const moved = await secondsUntilHeld(
-          access,
-          vip,
-          "another manager to hold it",
-          10,
-          (holders) => holders.length === 1 && holders[0] !== first,
-        );
-        const tally = await sendRequests(url, 50);
-        expect(tally.answered, JSON.stringify(tally.failures)).to.equal(50);
-        await onManager(access, start, { name: first });
-        const back = await secondsUntilHeld(
-          access,
-          vip,
-          `${first} to hold it again`,
-          15,
-          (holders) => holders.join() === first,
-        );
-        say(`the address has moved: ${moved.toFixed(1)} s; it is back: ${back.toFixed(1)} s after the end of it`);
-      });
-      await onManager(access, "! ip -o link show type vxlan | grep vx-", { name: first });
-      await secondsUntilSwarm(
-        access,
-        `${first} to be Ready`,
-        15,
-        async (manager) => (await listNotReady(manager)).length === 0,
-      );
-    });
-  }
+  if (isSoak) managerFaults(cluster, vip);
 
   it("loses with a zone only what is in it, and gets it back", async () => {
     const { access, demoUrl: url = "" } = await cluster.outputs();
-    const zone = "az2";
+    // its manager has founded the swarm, and has the highest priority for the ingress address
+    const zone = "az1";
     const gone = Object.entries(nodes)
       .filter(([, place]) => place === zone)
       .map(([name]) => name)
       .sort();
     const others = withoutManager(access, `lab-manager-${zone}-0`);
+    // a worker runs at most two
+    const replicas = Math.min(3, 2 * (namesOf("worker").length - 1));
     await underTraffic(url, `the loss of ${zone}`, async () => {
       await lab("zone", "down", zone);
       const seen = await secondsUntilSwarm(
@@ -607,7 +536,7 @@ docker service scale --detach demo_whoami=5`,
       );
       const whole = await secondsUntilSwarm(others, "all replicas elsewhere", 15, async (manager) => {
         const on = await runningOn(manager, "demo_whoami");
-        return on.length === 3 && on.every((node) => !gone.includes(node));
+        return on.length === replicas && on.every((node) => !gone.includes(node));
       });
       // Traefik asks for the tasks every few seconds, and a leader may have been in the zone
       const served = await secondsUntil(
@@ -618,6 +547,7 @@ docker service scale --detach demo_whoami=5`,
       say(
         `nodes of ${zone} are seen as down: ${seen.toFixed(1)} s; all replicas run elsewhere: ${(seen + whole).toFixed(1)} s; every request is answered: ${(seen + whole + served).toFixed(1)} s`,
       );
+      await withManagers(others, (managers) => managers.use(writeToSwarm));
       await lab("zone", "up", zone);
       const back = await secondsUntilSwarm(
         others,
