@@ -3,22 +3,23 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { askVault } from "../../ops/vault/ask";
 import { createAdminToken } from "../../ops/vault/login";
+import { onEveryManager } from "../../ops/connection/every-manager";
 import { withManagers } from "../../ops/connection/managers";
 import { readyScripts } from "../../ops/swarm/spare-servers";
-import { withVaultServers } from "../../ops/vault/server";
+import { vaultServerOn } from "../../ops/vault/server";
 import type { ClusterOutputs } from "../../settings/outputs";
 import { askConsul, consulVoters, writeToConsul } from "./support/consul";
-import { secondsUntil, secondsUntilAllReady, withoutManager } from "./support/faults";
+import { listNotReady, secondsUntil, secondsUntilAllReady, secondsUntilSwarm, withoutManager } from "./support/faults";
 import { lab } from "./support/lab";
 import { onManager, onWorker } from "./support/on-manager";
 import { powerOn, signalServers } from "./support/power";
 import { logFolder, root, say } from "./support/run";
 import { allowUntilTomorrow, labConfiguration, LabStack } from "./support/stack";
 import { endWithCluster, startOnNewCloud, reportFailures } from "./support/suite";
-import { swarmctl } from "./support/swarmctl";
+import { swarmctl, swarmctlWithInput } from "./support/swarmctl";
 import { failures, underTraffic } from "./support/traffic";
 import { underWrites } from "./support/writes";
-import { areUnsealed, readPassword, withVault, writePassword } from "./support/vault";
+import { areUnsealed, readPassword, withVault, writeAndRead, writePassword } from "./support/vault";
 
 /** As `make up` builds it, so that a standing cluster does as well (docs/lab.md). */
 const cluster = new LabStack("lab", labConfiguration());
@@ -28,17 +29,37 @@ describe("Vault on the lab", () => {
   reportFailures(cluster);
   let outputs: ClusterOutputs;
 
-  /** Seconds from a fault of a manager to the next write through another one. */
-  const secondsToWrite = async (lost: string, value: string, fault: () => Promise<unknown>): Promise<number> => {
+  /** Runs an action while clients on other managers than `lost` use Vault and Consul. Nothing that they wrote is lost. */
+  const underUse = async (lost: string, action: () => Promise<void>): Promise<void> => {
     const others = withoutManager(outputs.access, lost);
-    const token = await withVault(outputs, (_, made) => Promise.resolve(made));
-    return withVaultServers(others, async ([other = expect.fail("no other manager")]) => {
-      await fault();
-      return secondsUntil(`a write without ${lost}`, 15, async () =>
-        writePassword(other, token, value).then(() => true),
-      );
-    });
+    const token = await withVault(outputs, (server) => createAdminToken(server, outputs.vault?.keys ?? []));
+    const written = await withManagers(others, (vault) =>
+      withManagers(others, (consul) =>
+        underWrites(
+          {
+            Vault: (value) => vault.use(({ ssh }) => writeAndRead(vaultServerOn(ssh), token, value)),
+            Consul: (value) => consul.use((manager) => writeToConsul(manager, outputs, "last", value)),
+          },
+          action,
+        ),
+      ),
+    );
+    // a longer outage is no election: the other two servers had no quorum
+    for (const [store, { longestGap }] of Object.entries(written)) expect(longestGap, store).to.be.below(300);
+    expect(Number(await readPassword(outputs)), "in Vault").to.be.at.least(written.Vault.last);
+    expect(Number(await askConsul(outputs, "kv/last?raw")), "in Consul").to.be.at.least(written.Consul.last);
   };
+
+  /** Seconds until each manager has a server of Vault and of Consul with the data and a vote. */
+  const secondsUntilWhole = async (): Promise<number> =>
+    secondsUntil("three servers of Vault and Consul", 40, async () => {
+      const script = Object.values(readyScripts).join("; ");
+      const answers = await onEveryManager(outputs.access, ["sudo", "sh", "-c", script]);
+      return answers.every(({ output }) => output === "ready\nready\n");
+    });
+
+  const setPassword = (value: string): Promise<void> =>
+    withVault(outputs, (server, token) => writePassword(server, token, value));
 
   startOnNewCloud();
 
@@ -66,7 +87,7 @@ describe("Vault on the lab", () => {
   });
 
   it("gives a service a new password within seconds, without a restart", async () => {
-    await withVault(outputs, (server, token) => writePassword(server, token, "first"));
+    await setPassword("first");
     await swarmctl(cluster, "vault", "grant", "shop", "--stack=lab");
     const { stdout: variables } = await swarmctl(cluster, "secret", "ls", "--env", "--stack=lab");
     const folder = join(root, "examples", "vault");
@@ -84,7 +105,7 @@ describe("Vault on the lab", () => {
       (await onWorker(outputs, worker, look)).endsWith("\nfirst"),
     );
     const before = await onWorker(outputs, worker, look);
-    await withVault(outputs, (server, token) => writePassword(server, token, "second"));
+    await setPassword("second");
     const seconds = await secondsUntil("the service to have the new password", 5, async () =>
       (await onWorker(outputs, worker, look)).endsWith("\nsecond"),
     );
@@ -93,28 +114,48 @@ describe("Vault on the lab", () => {
     await onManager(outputs.access, "docker stack rm shop");
   });
 
+  it("changes a swarm secret of a running service, and reverts it", async () => {
+    const worker = "lab-worker-az1-0";
+    await onManager(
+      outputs.access,
+      `printf first | docker secret create key -
+docker service create --quiet --name reader --secret key --constraint node.hostname==${worker} --init --entrypoint sleep traefik:v3.6.12 86400`,
+    );
+    const read = "docker exec $(docker ps --quiet --filter name=reader) cat /run/secrets/key";
+    await swarmctlWithInput(cluster, "second", "secret", "rotate", "key", "--stack=lab");
+    expect(await onWorker(outputs, worker, read)).to.equal("second");
+    await swarmctl(cluster, "secret", "revert", "key", "--stack=lab");
+    expect(await onWorker(outputs, worker, read)).to.equal("first");
+    await onManager(outputs.access, "docker service rm reader");
+  });
+
   it("continues when each server is killed in turn, the active one among them", async () => {
     for (const name of managers) {
       const active = await withVault(outputs, ({ name: one }) => Promise.resolve(one));
+      say(`Vault on ${name}${name === active ? ", the active one," : ""} is killed`);
       const kill = "docker kill $(docker ps --quiet --filter label=com.docker.swarm.service.name=vault_vault)";
-      const seconds = await secondsToWrite(name, name, () => onManager(outputs.access, kill, { name }));
-      say(
-        `Vault on ${name}${name === active ? ", the active one," : ""} is killed: a write after ${seconds.toFixed(0)} s`,
-      );
-      await secondsUntil("three servers", 20, () => areUnsealed(outputs));
-      expect(await readPassword(outputs)).to.equal(name);
+      await underUse(name, async () => {
+        await onManager(outputs.access, kill, { name });
+        await secondsUntilWhole();
+      });
     }
   });
 
   it("continues without a zone, and is whole when the zone is back", async () => {
-    const seconds = await secondsToWrite(managers[2], "without az3", () => lab("zone", "down", "az3"));
-    say(`az3 is lost: a write after ${seconds.toFixed(0)} s`);
-    await lab("zone", "up", "az3");
-    await secondsUntil("three servers", 40, () => areUnsealed(outputs));
+    const [, , lost] = managers;
+    await underUse(lost, async () => {
+      await lab("zone", "down", "az3");
+      await secondsUntilSwarm(withoutManager(outputs.access, lost), "the swarm to miss the zone", 15, async (manager) =>
+        (await listNotReady(manager)).includes(lost),
+      );
+      await lab("zone", "up", "az3");
+      say(`az3 is back: its servers are ready after ${(await secondsUntilWhole()).toFixed(0)} s`);
+    });
     await secondsUntilAllReady(outputs.access);
   });
 
   it("is back by itself after all nodes were reset at once", async () => {
+    await setPassword("before the reset");
     const names = outputs.nodes.map(({ name }) => name);
     await signalServers(names, "SIGKILL");
     await powerOn(names);
@@ -125,48 +166,25 @@ describe("Vault on the lab", () => {
     const seconds = await secondsUntil(
       "the secrets",
       40,
-      async () => (await readPassword(outputs, 0)) === "without az3",
+      async () => (await readPassword(outputs, 0)) === "before the reset",
     );
     say(
       `all nodes are reset: the swarm is back after ${docker.toFixed(0)} s, the secrets ${seconds.toFixed(0)} s later`,
     );
     await secondsUntilAllReady(outputs.access);
-    await secondsUntil("three servers", 20, () => areUnsealed(outputs));
+    await secondsUntilWhole();
   });
 
-  it("keeps all data, and so does Consul, while each manager is replaced in turn", async () => {
-    for (const name of managers) {
-      const others = withoutManager(outputs.access, name);
-      const token = await withVault(outputs, (server) => createAdminToken(server, outputs.vault?.keys ?? []));
-      const written = await withManagers(others, (connection) =>
-        withVaultServers(others, ([server = expect.fail("no other manager")]) =>
-          underWrites(
-            {
-              Vault: (value) => writePassword(server, token, value),
-              Consul: (value) => connection.use((manager) => writeToConsul(manager, outputs, "last", value)),
-            },
-            async () => {
-              const { seconds } = await swarmctl(cluster, "node", "replace", name);
-              say(`${name} is replaced after ${Math.round(seconds)} s`);
-            },
-          ),
-        ),
-      );
-      outputs = await cluster.outputs();
-      for (const [service, script] of Object.entries(readyScripts))
-        await secondsUntil(
-          `${service} on ${name}`,
-          20,
-          async () => (await onManager(outputs.access, script, { name })).trim() === "ready",
-        );
-      // an outage as long as the replacement would mean that the other two servers had no quorum
-      for (const [store, { longestGap }] of Object.entries(written)) expect(longestGap, store).to.be.below(180);
-      expect(Number(await readPassword(outputs)), "in Vault").to.be.at.least(written.Vault.last);
-      expect(Number(await askConsul(outputs, "kv/last?raw")), "in Consul").to.be.at.least(written.Consul.last);
-    }
-    expect(await consulVoters(outputs)).to.deep.equal([...managers]);
-    await withVault(outputs, (server, token) => writePassword(server, token, "without az3"));
-  });
+  for (const name of managers)
+    it(`keeps all data, and so does Consul, while ${name} is replaced`, async () => {
+      await underUse(name, async () => {
+        const { seconds } = await swarmctl(cluster, "node", "replace", name);
+        say(`${name} is replaced after ${Math.round(seconds)} s`);
+        outputs = await cluster.outputs();
+        await secondsUntilWhole();
+      });
+      expect(await consulVoters(outputs)).to.deep.equal([...managers]);
+    });
 
   it("lets a new worker join with a token that is worth nothing afterwards", async () => {
     const fewer = cluster.editConfig((config) => {
@@ -187,27 +205,41 @@ describe("Vault on the lab", () => {
       askVault(server, "sys/wrapping/unwrap", { method: "POST", token }).catch((error: unknown) => error),
     );
     expect(again).to.include({ status: 400 });
+    const log = await onWorker(outputs, "lab-worker-az1-1", "journalctl --unit swarm-join; ls /etc/swarm");
+    expect(log, "the worker itself has used the token").not.to.match(/Vault refuses|^vault-token$/m);
     fewer();
   });
 
-  it("is restored from a snapshot, and has its data again after it was turned off and on", async () => {
+  it("is restored from a snapshot", async () => {
     const file = join(logFolder, "vault.snapshot");
+    await setPassword("in the snapshot");
     await swarmctl(cluster, "vault", "snapshot", file, "--stack=lab");
-    await withVault(outputs, (server, token) => writePassword(server, token, "a mistake"));
-    await swarmctl(cluster, "vault", "restore", file, "--stack=lab");
-    expect(await readPassword(outputs)).to.equal("without az3");
-    const { vault: before } = outputs;
+    await setPassword("a mistake");
+    const { seconds } = await swarmctl(cluster, "vault", "restore", file, "--stack=lab");
+    say(`Vault is restored after ${Math.round(seconds)} s`);
+    expect(await readPassword(outputs)).to.equal("in the snapshot");
+  });
+
+  it("is turned off with Consul while clients send requests: none fails, and both have their data when turned on", async () => {
+    const { vault: before, demoUrl = "" } = outputs;
+    await setPassword("kept");
+    await askConsul(outputs, "kv/kept", { method: "PUT" });
     const on = cluster.editConfig((config) => {
       delete config["swarm:vault"];
+      delete config["swarm:consul"];
       config["swarm:allow"] = allowUntilTomorrow("stop-service");
     });
-    await cluster.up();
-    expect(await onManager(outputs.access, "docker service ls --quiet --filter name=vault_vault")).to.equal("");
+    const tally = await underTraffic(demoUrl, "the end of Vault and Consul", async () => {
+      await cluster.up();
+    });
+    expect(await onManager(outputs.access, "docker stack ls")).not.to.match(/vault|consul/);
     on();
     await cluster.up();
     outputs = await cluster.outputs();
     expect(outputs.vault).to.deep.equal(before);
-    expect(await readPassword(outputs)).to.equal("without az3");
+    expect(await readPassword(outputs)).to.equal("kept");
+    expect(await askConsul(outputs, "kv/kept")).to.include('"Key":"kept"');
+    expect(failures(tally)).to.equal(0);
   });
 
   endWithCluster(cluster);

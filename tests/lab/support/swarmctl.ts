@@ -12,6 +12,12 @@ export async function swarmctl(cluster: LabStack, ...words: string[]): Promise<R
   return run([...program, ...words], { deadlineMinutes: 45, environment: cluster.environment });
 }
 
+/** The same for a verb that reads a text from standard input. The text must not be secret. */
+export async function swarmctlWithInput(cluster: LabStack, input: string, ...words: string[]): Promise<RunResult> {
+  const pipe = ["sh", "-c", 'printf %s "$0" | "$@"', input];
+  return run([...pipe, ...program, ...words], { deadlineMinutes: 45, environment: cluster.environment });
+}
+
 const explained = z.object({
   verdict: z.object({ kind: z.string(), why: z.string() }),
   gates: z.array(

@@ -23,6 +23,12 @@ export async function writePassword(server: VaultServer, token: string, password
   await askVault(server, secret, { method: "POST", token, body: { data: { password } } });
 }
 
+/** Writes the password and reads it. The value is not compared, because a standby server may still have the old one. */
+export async function writeAndRead(server: VaultServer, token: string, password: string): Promise<void> {
+  await writePassword(server, token, password);
+  await askVault(server, secret, { token });
+}
+
 /** @param activeSeconds time to wait for an active server among the managers that answer now. */
 export async function readPassword(outputs: ClusterOutputs, activeSeconds?: number): Promise<unknown> {
   return withVault(
