@@ -54,7 +54,7 @@ export class Engines {
       `dockerd --config-file ${join(this.folder, "daemon.json")} --data-root ${own}/data --exec-root ${own}/exec`,
       `--pidfile ${own}/pid --host unix://${own}/docker.sock --storage-driver vfs --bridge none --iptables=false`,
     ].join(" ");
-    const script = `mount -t tmpfs tmpfs /run && hostname ${name} && exec nice ${engine}`;
+    const script = `mount -t tmpfs tmpfs /run && hostname ${name} && exec ${engine}`;
     const space = `--net=/run/netns/${this.namespaceOf(name)}`;
     const words = [
       space,

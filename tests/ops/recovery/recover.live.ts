@@ -4,7 +4,7 @@ import { expect } from "chai";
 import { logPositionOf } from "../../../ops/recovery/raft-manager";
 import { recoverQuorum, type Recovered } from "../../../ops/recovery/recover-quorum";
 import { Engines } from "../../support/engines";
-import { until } from "../../support/until";
+import { guardSeconds, until } from "../../support/until";
 
 const names = ["m1", "m2", "m3"];
 
@@ -59,12 +59,20 @@ describe("the recovery of a swarm, with real engines", () => {
     await engines.formSwarm(names);
     await engines.run("m1", "echo kept | docker secret create kept - && docker network create -d overlay kept");
     await engines.run("m1", "docker service create --detach --name kept --publish 8080:80 --label a=b none:1");
+    // a write needs only two of them, and one that has just joined may still have no log
+    const { committed } = await logPositionOf(engines.manager("m1"));
+    for (const name of names)
+      await until(
+        `${name} to have the log`,
+        async () => (await logPositionOf(engines.manager(name))).committed >= committed,
+      );
   });
   after(() => engines.remove());
 
   it("changes nothing while there is a quorum", async () => {
     await engines.stop("m1");
-    const { wasLost, voters } = await recover(["m2", "m3"], 60);
+    // it returns as soon as there is a leader; on a busy machine, that can take several elections
+    const { wasLost, voters } = await recover(["m2", "m3"], guardSeconds);
     expect({ wasLost, voters: [...voters].sort() }).to.deep.equal({ wasLost: false, voters: names });
   });
 
