@@ -340,9 +340,10 @@ describe("a Vault server with a full disk", () => {
         (error: unknown) => error instanceof VaultRefusal,
       ),
     );
-    const kept = await read();
+    // HashiCorp's server does not become active again while the disk is full (docs/vault.md)
+    const kept = hashiCorpVault === undefined ? [await read()] : [{ value: "first" }, large];
     rmSync(join(disk, "full"));
-    expect(await read()).to.deep.equal(kept);
+    expect(kept).to.deep.include(await read());
     await until("a write", async () => write({ value: "second" }).then(() => true));
     expect(await read()).to.deep.equal({ value: "second" });
   });
