@@ -29,7 +29,7 @@ describe("Vault on the lab", () => {
   reportFailures(cluster);
   let outputs: ClusterOutputs;
 
-  /** Runs an action while clients on other managers than `lost` use Vault and Consul. Nothing that they wrote is lost. */
+  /** Runs an action while clients use Vault and Consul on all managers except `lost`. Fails if a write is lost. */
   const underUse = async (lost: string, action: () => Promise<void>): Promise<void> => {
     const others = withoutManager(outputs.access, lost);
     const token = await withVault(outputs, (server) => createAdminToken(server, outputs.vault?.keys ?? []));
@@ -44,15 +44,18 @@ describe("Vault on the lab", () => {
         ),
       ),
     );
-    // a longer outage is no election: the other two servers had no quorum
-    for (const [store, { longestGap }] of Object.entries(written)) expect(longestGap, store).to.be.below(300);
+    for (const [store, { last, longestGap }] of Object.entries(written)) {
+      expect(last, `writes to ${store}`).to.be.above(0);
+      // an election takes less time; a longer outage means that the other two servers had no quorum
+      expect(longestGap, store).to.be.below(180);
+    }
     expect(Number(await readPassword(outputs)), "in Vault").to.be.at.least(written.Vault.last);
     expect(Number(await askConsul(outputs, "kv/last?raw")), "in Consul").to.be.at.least(written.Consul.last);
   };
 
   /** Seconds until each manager has a server of Vault and of Consul with the data and a vote. */
-  const secondsUntilWhole = async (): Promise<number> =>
-    secondsUntil("three servers of Vault and Consul", 40, async () => {
+  const secondsUntilWhole = async (deadlineMinutes = 20): Promise<number> =>
+    secondsUntil("three servers of Vault and Consul", deadlineMinutes, async () => {
       const script = Object.values(readyScripts).join("; ");
       const answers = await onEveryManager(outputs.access, ["sudo", "sh", "-c", script]);
       return answers.every(({ output }) => output === "ready\nready\n");
@@ -149,7 +152,7 @@ docker service create --quiet --name reader --secret key --constraint node.hostn
         (await listNotReady(manager)).includes(lost),
       );
       await lab("zone", "up", "az3");
-      say(`az3 is back: its servers are ready after ${(await secondsUntilWhole()).toFixed(0)} s`);
+      say(`az3 is back: its servers are ready after ${(await secondsUntilWhole(40)).toFixed(0)} s`);
     });
     await secondsUntilAllReady(outputs.access);
   });

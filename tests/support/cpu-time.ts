@@ -1,16 +1,15 @@
 import { expect } from "chai";
 
-/** Three times the slowest work that a test passes here: 5.7 s on a busy Xeon at 2.0 GHz. */
-const maxCpuSeconds = 18;
-
 /**
- * Runs work on a large input and returns its result. Fails if the work uses so much CPU time that it must grow with the
- * square of the input, which takes minutes. It is no measure of speed: `make bench` is.
+ * Runs work on a large input and returns its result. Fails if the work uses too much CPU time. This catches work that
+ * grows with the square of the input, which takes minutes. `make bench` measures speed.
+ *
+ * @param maxSeconds CPU seconds; at least three times the measured time. Default: 5.
  */
-export function withinCpuDeadline<T>(work: () => T): T {
+export function withinCpuDeadline<T>(work: () => T, maxSeconds = 5): T {
   const before = process.cpuUsage();
   const result = work();
   const { user, system } = process.cpuUsage(before);
-  expect((user + system) / 1e6, "CPU seconds").to.be.below(maxCpuSeconds);
+  expect((user + system) / 1e6, "CPU seconds").to.be.below(maxSeconds);
   return result;
 }
