@@ -25,7 +25,7 @@ export interface WaitOptions {
   /** Seconds until the first progress message. Default: 30, as between two messages. */
   readonly firstProgressSeconds?: number;
   /** Receives progress messages. Default: standard error. */
-  readonly say?: (line: string) => void;
+  readonly say?: ((line: string) => void) | undefined;
   /** Returns true for an error of the probe that ends the wait immediately. Default: no error does. */
   readonly isFinal?: (error: unknown) => boolean;
 }

@@ -6,7 +6,7 @@ import { onNode } from "../connection/on-node";
 import { Semaphore } from "../connection/semaphore";
 import { messageOf } from "../errors";
 import { removeStack } from "../swarm/deploy-stack";
-import { listOverlays } from "../swarm/overlay-networks";
+import { listStackOverlays } from "../swarm/overlay-networks";
 import { listStackServices, listStackTasks } from "../swarm/services";
 import { DeadlineError, Pending, waitFor } from "../wait";
 
@@ -35,7 +35,7 @@ async function listRemaining(manager: DockerNode, stack: string): Promise<readon
   const counts = {
     services: (await listStackServices(manager, stack)).length,
     tasks: (await listStackTasks(manager, stack)).length,
-    networks: (await listOverlays(manager)).filter(({ Labels }) => Labels?.[stackLabel] === stack).length,
+    networks: (await listStackOverlays(manager, stack)).length,
     configs: (await manager.api.listConfigs({ filters })).length,
     secrets: (await manager.api.listSecrets({ filters })).length,
   };

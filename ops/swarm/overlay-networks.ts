@@ -24,6 +24,14 @@ export async function listOverlays({ api }: Pick<DockerNode, "api">): Promise<Ne
   return api.listNetworks({ filters: { driver: ["overlay"] } });
 }
 
+/** Lists the overlay networks that belong to a Docker stack. */
+export async function listStackOverlays(
+  manager: Pick<DockerNode, "api">,
+  stack: string,
+): Promise<NetworkInspectInfo[]> {
+  return (await listOverlays(manager)).filter(({ Labels }) => Labels?.[stackLabel] === stack);
+}
+
 /**
  * Deadline in seconds for the containers of removed services to stop. Docker gives a container 10 s by default; the
  * project's stacks set up to 45 s.
@@ -39,7 +47,7 @@ const endingSeconds = 120;
 export async function listSettledOverlays(
   manager: Pick<DockerNode, "api">,
   names: readonly string[],
-  say: (line: string) => void = (line) => process.stderr.write(`${line}\n`),
+  say?: (line: string) => void,
 ): Promise<NetworkInspectInfo[]> {
   const what = "containers of removed services to stop, because their networks may be removed too";
   let latest: NetworkInspectInfo[] = [];
@@ -69,9 +77,7 @@ export async function listSettledOverlays(
  * `docker stack deploy` does not create them, and then fails with "network not found".
  */
 export async function waitForRemovedNetworks(manager: Pick<DockerNode, "api">, stack: string): Promise<void> {
-  const names = (await listOverlays(manager))
-    .filter(({ Labels }) => Labels?.[stackLabel] === stack)
-    .map(({ Name }) => Name);
+  const names = (await listStackOverlays(manager, stack)).map(({ Name }) => Name);
   if (names.length > 0) await listSettledOverlays(manager, names);
 }
 
@@ -129,11 +135,9 @@ export async function sweepNetworks(
  * remove the stack's services and then fail.
  */
 export async function usersOfStackNetworks(manager: DockerNode, stack: string): Promise<readonly string[]> {
-  const isOwn = (labels: Readonly<Record<string, string>> | null | undefined): boolean =>
-    labels?.[stackLabel] === stack;
-  const networks = (await listOverlays(manager)).filter(({ Labels }) => isOwn(Labels));
+  const networks = await listStackOverlays(manager, stack);
   return ((await manager.api.listServices()) as NetworkUser[])
-    .filter(({ Spec }) => !isOwn(Spec?.Labels))
+    .filter(({ Spec }) => Spec?.Labels?.[stackLabel] !== stack)
     .flatMap((service) => {
       const used = networksInUse([service]);
       return networks

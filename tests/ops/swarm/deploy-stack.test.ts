@@ -33,10 +33,8 @@ describe("deploy-stack", () => {
     const Labels = { "com.docker.stack.namespace": "x" };
     fake.networks = [{ Id: "n", Name: "x_default", Labels, Containers: { ending: {} } }];
     // the first request is for the stack's services, the others are checks of the network
-    let requests = 0;
     fake.onServicesRequest = () => {
-      requests += 1;
-      if (requests === 3) fake.networks = [];
+      if (fake.serviceRequests === 3) fake.networks = [];
     };
     fake.digests.set("x:1", "sha256:11");
     let networksAtDeploy: unknown;
