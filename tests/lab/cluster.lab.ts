@@ -47,7 +47,7 @@ const inSoak = (title: string, step: () => Promise<void>): unknown => isSoak && 
 
 /**
  * `make soak` builds the cluster of `make up`, with the dashboard, which an edit takes away under traffic. `make test`
- * starts with three nodes, and adds two managers later: two slow cores cannot emulate six nodes that lose no request.
+ * starts with three nodes, and adds two managers later: on two slow cores, the full cluster loses requests.
  */
 const shape = isSoak
   ? { "swarm:dashboard": true }
