@@ -34,6 +34,20 @@ const readJson = async (answer) => {
 };
 
 /**
+ * Sends the body only when the server asks for it. Consul refuses a large body by its length and closes the connection.
+ * A client that is still writing gets EPIPE instead of that refusal.
+ */
+function send(sent, body) {
+  if (body === undefined) {
+    sent.end();
+    return;
+  }
+  const content = Buffer.from(JSON.stringify(body));
+  sent.setHeader("Content-Length", content.length).setHeader("Expect", "100-continue");
+  sent.on("continue", () => sent.end(content)).flushHeaders();
+}
+
+/**
  * A request by a UNIX socket. `accepted`: statuses beside 2xx whose answer is worth reading. An error has the status,
  * if there was an answer.
  */
@@ -42,7 +56,7 @@ async function ask(socketPath, path, { method = "GET", headers = {}, body, accep
     const answer = await new Promise((resolve, reject) => {
       // `agent: false`: a connection from before a restart of the other side fails
       const sent = request({ socketPath, path, method, headers, agent: false, signal: AbortSignal.timeout(answerMilliseconds) }, resolve).on("error", reject);
-      sent.end(body === undefined ? undefined : JSON.stringify(body));
+      send(sent, body);
     });
     const { statusCode: status } = answer;
     if (status < 300 || accepted.includes(status)) return { status, value: await read(answer) };

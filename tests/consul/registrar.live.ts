@@ -59,13 +59,15 @@ describe("the registrar of Consul", () => {
 
   it("registers the others if Consul refuses a service, and names that", async () => {
     const { services, tasks } = registrar.swarm;
-    const big = dockerService("shop_big", { "consul.tags": "x".repeat(600_000) });
+    // Several, because it depends on timing whether Consul closes the connection before the registrar reads the refusal.
+    const big = Array.from({ length: 8 }, (_, index) => `big_${index}`);
+    const labels = { "consul.tags": "x".repeat(600_000) };
     registrar.show(
-      [...services, big, dockerService("shop_api")],
-      [...tasks, dockerTask("t4", "shop_big"), dockerTask("t5", "shop_api")],
+      [...services, ...big.map((name) => dockerService(name, labels)), dockerService("shop_api")],
+      [...tasks, ...[...big, "shop_api"].map((name) => dockerTask(`t-${name}`, name))],
     );
     await registrar.listed("the other service", ["orders", "shop-api", "shop-web"]);
-    expect(registrar.output).to.match(/registrar: shop-big: PUT \/v1\/txn: 413/);
+    expect(registrar.output).to.include("registrar: big-0: PUT /v1/txn: 413").and.not.to.include("EPIPE");
     registrar.show(services, tasks);
   });
 
