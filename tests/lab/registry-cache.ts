@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import { onWorker } from "./support/on-manager";
+import { onManager, onWorker } from "./support/on-manager";
 import { say } from "./support/run";
 import type { LabStack } from "./support/stack";
 
 const upstream = "http://172.24.4.3:5000";
-/** An image of the lab's registry that no node has. */
+/** An image of the lab's registry. */
 const image = "127.0.0.1:5050/library/registry:2.8";
 
 /** Turns on the cache for container images, and pulls an image through it. */
@@ -22,8 +22,9 @@ export function registryCacheOnCluster(cluster: LabStack): void {
       return (await Promise.all(workers.map(async (name) => onWorker(outputs, name, `ls ${path} || true`)))).join("");
     };
     expect(await cached()).to.equal("");
-    for (const name of workers.slice(0, 2)) await onWorker(outputs, name, `docker pull --quiet ${image}`);
+    await onManager(outputs.access, `docker pull --quiet ${image}`);
     expect((await cached()).trim()).to.equal("registry");
+    for (const name of workers) await onWorker(outputs, name, `docker pull --quiet ${image}`);
     undo();
     await cluster.up();
   });

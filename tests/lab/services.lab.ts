@@ -11,10 +11,18 @@ import { swarmctl } from "./support/swarmctl";
 import { failures, underTraffic } from "./support/traffic";
 import { namesOnCluster } from "./dns";
 import { httpsOnCluster, issuedOnCluster } from "./https";
+import { ipv6OnCloud, ipv6OnCluster, ipv6Settings } from "./ipv6";
+import { privateRegistryOnCluster } from "./private-registry";
 import { registryCacheOnCluster } from "./registry-cache";
+import { traefikOnCluster, traefikSettings } from "./traefik";
 
-/** As `make up` builds it, so that a standing cluster does as well (docs/lab.md). */
-const cluster = new LabStack("lab", labConfiguration());
+/** One worker is enough here, and two slow cores lose requests with six nodes. */
+const cluster = new LabStack("lab", {
+  ...labConfiguration(),
+  ...ipv6Settings,
+  ...traefikSettings,
+  "swarm:workerGroups": { az1: { min: 1, max: 1 } },
+});
 const port = 7000;
 
 /** Answers each UDP packet with its content. */
@@ -56,11 +64,15 @@ describe("what services need, on the lab", () => {
   reportFailures(cluster);
   buildStockImages();
   startOnNewCloud();
+  ipv6OnCloud();
 
   it("has a cluster", async () => {
     await cluster.up();
   });
 
+  traefikOnCluster(cluster);
+  privateRegistryOnCluster(cluster);
+  ipv6OnCluster(cluster);
   httpsOnCluster(cluster);
   namesOnCluster(cluster);
 

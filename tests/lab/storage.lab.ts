@@ -100,16 +100,21 @@ volumes:
   it("grow while they are in use", async () => {
     const before = await gigabytes();
     configure({ ...db, dataDisk: { gigabytes: 2 } });
+    // for the servers that the next steps create
+    cluster.editConfig((config) => {
+      config["swarm:dockerDisk"] = { gigabytes: 5 };
+    });
     await cluster.up();
     expect(await gigabytes()).to.be.greaterThan(before * 1.8);
   });
 
-  it("keep their data when the worker is replaced", async () => {
+  it("keep their data when the worker is replaced by one with a disk for Docker", async () => {
     const before = await rows();
     const machine = await onDisk("cat /etc/machine-id");
     const { seconds } = await swarmctl(cluster, "node", "replace", worker);
     say(`a worker with a data disk is replaced: ${Math.round(seconds)} s`);
     expect(await onDisk("cat /etc/machine-id"), "another server").not.to.equal(machine);
+    expect(await onDisk("df --output=size -BG /var/lib/docker | tail -n 1")).to.match(/^ *5G$/m);
     const after = await rows();
     expect(after).to.be.at.least(before);
     await secondsUntil("more rows", 10, async () => (await rows()) > after);
@@ -155,7 +160,6 @@ volumes:
     configure({ ...db, dataDisk: { gigabytes: 2 } });
     cluster.editConfig((config) => {
       config["swarm:rootDisk"] = { gigabytes: 4 };
-      config["swarm:dockerDisk"] = { gigabytes: 5 };
     });
     await cluster.up();
     const { seconds } = await swarmctl(cluster, "node", "replace", "lab-worker-az2-0");
@@ -164,14 +168,14 @@ volumes:
     const name = outputs.nodes.find(({ group }) => group === "az2")?.name ?? "";
     const sizes = async (): Promise<string> =>
       onWorker(outputs, name, "df --output=target,size -BG / /var/lib/docker /var/lib/containerd | tail -n 3");
-    const expected = /^\/ +4G\n\/var\/lib\/docker +5G\n\/var\/lib\/containerd +5G$/;
+    const expected = /^\/ +4G\n\/var\/lib\/docker +5G\n\/var\/lib\/containerd +5G\n$/;
     expect(await sizes()).to.match(expected);
     const bootId = "cat /proc/sys/kernel/random/boot_id";
     const boot = await onWorker(outputs, name, bootId);
     await powerOn([name]);
     const isBack = async (): Promise<boolean> =>
       (await onWorker(outputs, name, bootId)) !== boot &&
-      (await onWorker(outputs, name, "docker info --format '{{.Swarm.LocalNodeState}}'")) === "active";
+      (await onWorker(outputs, name, "docker info --format '{{.Swarm.LocalNodeState}}'")) === "active\n";
     await secondsUntil("the worker to be back in the swarm", 10, isBack);
     expect(await sizes()).to.match(expected);
   });

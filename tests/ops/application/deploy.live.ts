@@ -1,4 +1,3 @@
-import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
@@ -9,6 +8,7 @@ import { Engines } from "../../support/engines";
 import { outputsOf } from "../../support/swarm";
 import { TestProject, type Result } from "../../support/swarmctl";
 import { debianPrograms, type Background } from "../../support/tools";
+import { htpasswd } from "../../support/htpasswd";
 import { until } from "../../support/until";
 import { runVerb } from "../../support/verbs";
 
@@ -69,8 +69,7 @@ describe("an application and a registry with a login, with a real engine", () =>
   const container = async (): Promise<string> => docker("ps --quiet --no-trunc --filter name=shop_web");
   /** Sets the password that the registry accepts. */
   const setPassword = (password: string): void => {
-    const hash = execFileSync("perl", ["-e", 'print crypt($ARGV[0], q($2b$05$) . "a" x 22)', password]).toString();
-    writeFileSync(join(engines.folder, "htpasswd"), `deploy:${hash}\n`);
+    writeFileSync(join(engines.folder, "htpasswd"), htpasswd("deploy", password));
   };
   const useLogin = (password: string): void => {
     project.setOutputs({ ...outputs, registries: loginWith(password) });

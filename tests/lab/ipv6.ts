@@ -7,9 +7,7 @@ import { secondsUntil, secondsUntilHeld, withoutManager } from "./support/faults
 import { cloud } from "./support/lab";
 import { powerOn, signalServers } from "./support/power";
 import { run, say } from "./support/run";
-import { labConfiguration, LabStack } from "./support/stack";
-import { endWithCluster, startOnNewCloud, reportFailures } from "./support/suite";
-import { swarmctl } from "./support/swarmctl";
+import type { LabStack } from "./support/stack";
 import { sendRequests, failures, underTraffic } from "./support/traffic";
 
 /** The external network by IPv6. */
@@ -17,23 +15,17 @@ const outside = "fd42:4::/64";
 /** The client's address there, which is also the way out. */
 const client = "fd42:4::2";
 const ipv6 = { cidr: "fd42:20::/64" };
-const cluster = new LabStack("lab", {
-  ...labConfiguration(),
-  "swarm:ipv6": ipv6,
-  "swarm:ingressCidrs": ["172.24.4.0/24", outside],
-});
+
+/** What `ipv6OnCluster` needs in the configuration of the cluster. */
+export const ipv6Settings = { "swarm:ipv6": ipv6, "swarm:ingressCidrs": ["172.24.4.0/24", outside] };
 
 /** Runs `ip -6` in the client's namespace. */
 async function onClient(words: string): Promise<void> {
   await run(["ip", "-6", "-n", "lab-client", ...words.split(" ")], { deadlineMinutes: 1 });
 }
 
-describe("IPv6 on the lab", () => {
-  reportFailures(cluster);
-  startOnNewCloud();
-
-  const url = async (): Promise<string> => `http://[${(await cluster.outputs()).ingressIpv6Address ?? ""}]/whoami`;
-
+/** A step before the cluster is built. */
+export function ipv6OnCloud(): void {
   it("has an external network with IPv6", async () => {
     const admin = await administrator();
     const named = z.object({ id: z.string() });
@@ -52,20 +44,19 @@ describe("IPv6 on the lab", () => {
       });
     await onClient(`address replace ${client}/64 dev eth0 nodad`);
   });
+}
 
-  it("has a cluster with IPv6, all nodes of which are new", async () => {
-    await cluster.up();
-    // a cluster that was there before
-    if ((await cluster.outputs()).staleNodes > 0) await swarmctl(cluster, "cluster", "rollout", "--stack=lab");
+/** IPv6 on a running cluster with three managers. */
+export function ipv6OnCluster(cluster: LabStack): void {
+  const url = async (): Promise<string> => `http://[${(await cluster.outputs()).ingressIpv6Address ?? ""}]/whoami`;
+
+  it("answers clients with IPv6, and services see their addresses", async () => {
     const router = z.object({
       external_gateway_info: z.object({ external_fixed_ips: z.array(z.object({ ip_address: z.string() })) }),
     });
     const [own] = await (await cloud()).list("network", "/v2.0/routers?name=lab", "routers", router);
     const gateway = own?.external_gateway_info.external_fixed_ips.find(({ ip_address: ip }) => ip.includes(":"));
     await onClient(`route replace ${ipv6.cidr} via ${gateway?.ip_address ?? expect.fail("no gateway")} dev eth0`);
-  });
-
-  it("answers clients with IPv6, and services see their addresses", async () => {
     const tally = await sendRequests(await url(), 50);
     expect(tally.answered, JSON.stringify(tally.failures)).to.equal(50);
     expect(Object.keys(tally.clients)).to.deep.equal([client]);
@@ -94,7 +85,7 @@ describe("IPv6 on the lab", () => {
     await secondsUntilHeld(access, vip, `${first} to hold it again`, 20, (holders) => holders.join() === first);
   });
 
-  it("is turned off and on again while clients with IPv4 are served", async () => {
+  it("turns IPv6 off and on again while clients with IPv4 are served", async () => {
     const { demoUrl = "" } = await cluster.outputs();
     const tally = await underTraffic(demoUrl, "IPv6 off and on", async () => {
       const undo = cluster.editConfig((config) => {
@@ -113,6 +104,4 @@ describe("IPv6 on the lab", () => {
     const again = await sendRequests(await url(), 50);
     expect(again.answered, JSON.stringify(again.failures)).to.equal(50);
   });
-
-  endWithCluster(cluster);
-});
+}
