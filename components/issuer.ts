@@ -38,7 +38,17 @@ export function createIssuerStack(
   };
   const compose = issuerCompose(readCompose("tls-acme"), tls, dns, image("node"));
   const issuer = pulumi.jsonStringify(secrets);
-  return new Stack(name, { ...shared, stack: "tls-acme", compose, secrets: { SWARM_SECRET_TLS_ISSUER: issuer } }, opts);
+  // The issuer removes the certificates of names that it no longer has. This removes the rest, after the issuer itself.
+  const certificates = createSwarmCommand(
+    `${name}-certificates`,
+    { delete: "remove-issued-certificates", access: shared.access, spec: {} },
+    pulumi.mergeOptions(opts, { deletedWith: shared.cluster }),
+  );
+  return new Stack(
+    name,
+    { ...shared, stack: "tls-acme", compose, secrets: { SWARM_SECRET_TLS_ISSUER: issuer } },
+    pulumi.mergeOptions(opts, { dependsOn: [certificates] }),
+  );
 }
 
 /** The issuer's access to a zone in Designate; secret. It is a command for the same reason as `storeKeys` of Vault. */

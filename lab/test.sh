@@ -178,6 +178,10 @@ test_volumes() {
     is "volumes: they go with the cloud" no "$(with "rm -rf \"\$LAB_SHARED/nova\"; $say")"
 }
 
+test_pulumi() {
+    has "pulumi: refuses an edit that it would lose" "edit Pulumi.lab.yaml instead" "$("$here/pulumi" config set swarm:demo false 2>&1)"
+}
+
 test_python() {
     [ -x /usr/bin/python3 ] || return 0
     local f
@@ -186,6 +190,6 @@ test_python() {
     done
 }
 
-for t in preflight routes arguments packages steps lock holder memory volumes python; do "test_$t"; done
+for t in preflight routes arguments packages steps lock holder memory volumes pulumi python; do "test_$t"; done
 echo "lab/test.sh: $passed passed, $failed failed"
 [ "$failed" = 0 ]

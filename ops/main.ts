@@ -38,6 +38,7 @@ import { runMain } from "./run-main";
 import { unlockForUpdate } from "./stack-state/locks";
 import { deployStack, removeStack } from "./swarm/deploy-stack";
 import { givenLogins, logInServices } from "./swarm/registry-logins";
+import { changeCertificates } from "./tls/certificate-store";
 import { giveCertificates } from "./tls/give-certificates";
 import { judgePreview, previewTable } from "./update/preview";
 import { imageTag } from "./update/program";
@@ -97,6 +98,11 @@ const verbs: Readonly<Record<string, Verb>> = {
     await withManager(readAccess(process.env), (manager) => giveCertificates(manager, certificates, secret));
   },
   "take-certificates": async () => withManager(readAccess(process.env), (manager) => giveCertificates(manager, "", "")),
+  "remove-issued-certificates": async () => {
+    await withManager(readAccess(process.env), (manager) =>
+      changeCertificates(manager, ({ given }) => ({ given, issued: {} })),
+    );
+  },
   "set-dns-record": async () => {
     const spec = readSpec(dnsRecordSpec);
     // a record that exists already has printed its name

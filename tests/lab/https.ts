@@ -92,6 +92,15 @@ export function issuedOnCluster(cluster: LabStack): void {
       await authority.stop();
     }
   });
+
+  it("removes the issued certificates with the last of their names, and keeps the operator's", async () => {
+    cluster.editConfig((config) => {
+      config["swarm:tls"] = {};
+    });
+    await cluster.up();
+    const { stdout } = await swarmctl(cluster, "certs", "ls", "--stack=lab");
+    expect(stdout).to.include("given").and.not.to.include("issued");
+  });
 }
 
 /** The serial number of the certificate that a manager shows for a name. */

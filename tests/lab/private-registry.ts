@@ -40,6 +40,19 @@ const programs = {
     ".on('error', () => answer.end()).pipe(answer)).listen(80)",
 };
 
+/** Builds an image that runs a program, and moves it to the registry. Reads the password from standard input. */
+function pushScript(image: string, program: string): string {
+  const entrypoint = `ENTRYPOINT ${JSON.stringify(["/usr/local/bin/node", "--eval", program])}`;
+  return `set -e
+    export DOCKER_CONFIG=$(mktemp -d)
+    trap 'docker rm empty; rm -r "$DOCKER_CONFIG"' EXIT
+    docker create --name empty swarm/node:20
+    docker login --username deploy --password-stdin ${registry}
+    docker commit --change ${quote(entrypoint)} empty ${image}
+    docker push --quiet ${image}
+    docker rmi ${image}`;
+}
+
 /** Has the parts that compose files for WordPress usually have, and nothing for a swarm. Only its images differ. */
 const blogCompose = `services:
   db:
@@ -82,16 +95,11 @@ export function privateRegistryOnCluster(cluster: LabStack): void {
 
   it("runs an application like WordPress from a private registry, but not without the login", async () => {
     await deploy("private", registryCompose("first"));
-    const build = Object.entries(programs).map(([name, program]) => {
-      const image = `${registry}/${name}:8`;
-      const entrypoint = `ENTRYPOINT ${JSON.stringify(["/usr/local/bin/node", "--eval", program])}`;
-      return `docker commit --change ${quote(entrypoint)} empty ${image}; docker push --quiet ${image}; docker rmi ${image}`;
-    });
-    const script = `set -e; export DOCKER_CONFIG=$(mktemp -d); trap 'docker rm empty; rm -r "$DOCKER_CONFIG"' EXIT
-      docker create --name empty swarm/node:20
-      docker login --username deploy --password-stdin ${registry}
-      ${build.join("\n")}`;
-    await onManager((await cluster.outputs()).access, script, { stdin: "first" });
+    const { access } = await cluster.outputs();
+    const ask = `curl --silent --max-time 10 http://${registry}/v2/`;
+    await secondsUntil("the registry", 3, async () => (await onManager(access, ask)).includes("UNAUTHORIZED"));
+    for (const [name, program] of Object.entries(programs))
+      await onManager(access, pushScript(`${registry}/${name}:8`, program), { stdin: "first" });
     expect(await refusal(deploy("blog", blogCompose))).to.include("cannot resolve the image");
     await setLogin("first");
     const { seconds } = await deploy("blog", blogCompose);
@@ -122,6 +130,8 @@ export function privateRegistryOnCluster(cluster: LabStack): void {
       "",
     );
     await update("--replicas 1");
+    const running = `docker ps --quiet ${ofBlog} | wc -l`;
+    await secondsUntil("the blog on the worker", 5, async () => Number(await onWorker(outputs, worker, running)) === 2);
     await untilBlogAnswers();
     for (const name of ["blog", "private"])
       await swarmctl(cluster, "stack", "rm", name, "--yes", "--volumes", "--stack=lab");

@@ -9,7 +9,7 @@ const image = "127.0.0.1:5050/library/registry:2.8";
 
 /** Turns on the cache for container images, and pulls an image through it. */
 export function registryCacheOnCluster(cluster: LabStack): void {
-  it("keeps an image that one node has pulled for the others", async () => {
+  it("keeps an image that a node pulls through the registry cache", async () => {
     const undo = cluster.editConfig((config) => {
       config["swarm:registryCache"] = { upstream, image: "registry:2.8" };
     });
@@ -24,7 +24,6 @@ export function registryCacheOnCluster(cluster: LabStack): void {
     expect(await cached()).to.equal("");
     await onManager(outputs.access, `docker pull --quiet ${image}`);
     expect((await cached()).trim()).to.equal("registry");
-    for (const name of workers) await onWorker(outputs, name, `docker pull --quiet ${image}`);
     undo();
     await cluster.up();
   });

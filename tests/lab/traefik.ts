@@ -54,7 +54,7 @@ export function traefikOnCluster(cluster: LabStack): void {
     expect([await upload(900_000), await upload(1_100_000)]).to.deep.equal([200, 413]);
     expect(await headersOf(`http://${ingressAddress}/framed`)).to.match(/^x-frame-options: DENY/im);
     await secondsUntil("the request in the access log", 2, async () =>
-      (await swarmctl(cluster, "logs", "traefik_traefik", "--stack=lab")).stdout.includes('"RequestPath":"/framed"'),
+      (await swarmctl(cluster, "logs", "traefik_traefik", "--stack=lab")).stdout.includes('"DownstreamStatus":413'),
     );
   });
 

@@ -41,6 +41,7 @@ describe("the program with HTTPS", () => {
     expect([...after.keys()].filter((name) => !before.has(name))).to.have.members([
       "swarm:platform:Stack test-tls",
       "command:local:Command test-tls-deploy",
+      "command:local:Command test-tls-acme-certificates",
       "swarm:platform:Stack test-tls-acme",
       "command:local:Command test-tls-acme-deploy",
     ]);
