@@ -75,10 +75,10 @@ config:
     description: Limits, access log, middlewares and flags of Traefik. Its fields are in docs/configuration.md.
     default: ""
   dashboard:
-    description: "Serve Traefik's dashboard on port 8080 of the managers. Only adminCidrs can connect to it. Default: false."
+    description: "Serve Traefik's dashboard by HTTPS on port 8080 of the managers, for adminCidrs. Needs dashboardUsers. Default: false."
     default: ""
   dashboardUsers:
-    description: Users of the dashboard with hashed passwords, as `htpasswd -nB NAME` prints them. A secret. With this key, the dashboard asks for a password and needs HTTPS. Without it, everyone in adminCidrs can use the dashboard.
+    description: Users of the dashboard with hashed passwords, as `htpasswd -nB NAME` prints them. A secret.
     default: ""
   keyPair:
     description: Nova key pair with which people can log in to the servers. The program has its own key.

@@ -13,16 +13,18 @@ import type { StackContext } from "./stack-context";
 export function createRegistryCache(
   name: string,
   cache: RegistryCacheSettings,
-  { spec: { settings, secrets }, shared }: StackContext,
+  { spec: { settings, secrets }, identity, shared }: StackContext,
   opts: pulumi.ComponentResourceOptions,
 ): Stack {
   const { proxy, registryPrefix } = settings;
-  const environment = pulumi.output(cache.login ? secrets.registries : undefined).apply((text) =>
+  const variables = pulumi.output(cache.login ? secrets.registries : undefined).apply((text) =>
     shellVariables({
       ...(text === undefined ? {} : loginVariables(text, upstreamAddress(cache))),
       ...(proxy === undefined ? {} : proxyVariables(proxy)),
     }),
   );
+  // the name of a swarm secret contains a hash of its content, against which somebody could check a guessed password
+  const environment = pulumi.interpolate`${variables}# ${identity.secret("registry cache")}\n`;
   const rendered = renderCompose(readCompose("registry-cache"), {
     IMAGE: imageReference(cache.image, registryPrefix),
     UPSTREAM: cache.upstream,
@@ -52,8 +54,9 @@ function loginVariables(logins: string, address: string): Record<string, string>
   return { REGISTRY_PROXY_USERNAME: login.user, REGISTRY_PROXY_PASSWORD: login.password };
 }
 
-/** A script that sets variables. Its comment is there because a secret of the swarm cannot be empty. */
+/** A script that sets variables. */
 export function shellVariables(values: Readonly<Record<string, string>>): string {
-  const lines = Object.entries(values).map(([name, value]) => `export ${name}='${value.replaceAll("'", `'\\''`)}'\n`);
-  return `# login and proxy\n${lines.join("")}`;
+  return Object.entries(values)
+    .map(([name, value]) => `export ${name}='${value.replaceAll("'", `'\\''`)}'\n`)
+    .join("");
 }

@@ -27,7 +27,6 @@ export function createTraefikStack(
     settings: settings.traefik,
     publish: settings.publish,
     files: Object.fromEntries(settings.traefik.files.map((name) => [name, readStackFile("traefik", name)])),
-    dashboardUsers: dashboardUsers !== undefined,
     images: { traefik: image("traefik"), socketProxy: image("socketProxy") },
     readTimeoutSeconds: settings.ingressReadTimeoutSeconds,
     dashboard: settings.dashboard,

@@ -8,10 +8,8 @@ export interface TraefikFiles {
   readonly settings: Pick<TraefikSettings, "maxRequestsPerClient" | "maxRequestMegabytes">;
   /** The project's own files: content by name. */
   readonly files: Readonly<Record<string, string>>;
-  /** True to serve the dashboard on a port of the managers. */
+  /** True to serve the dashboard on a port of the managers. Its accounts are a secret of the stack. */
   readonly dashboard: boolean;
-  /** True if the dashboard asks for a password. The accounts are a secret of the stack. */
-  readonly dashboardUsers: boolean;
   /** True to serve HTTPS with the certificates of the stack `tls`. */
   readonly https: boolean;
 }
@@ -27,8 +25,8 @@ const usersFile = "dashboard-users";
 const service = ["services", "traefik"];
 
 /** True if there are files for Traefik: the project's own, or one for settings that Traefik has no flags for. */
-export function hasFiles({ settings, files, dashboardUsers }: TraefikFiles): boolean {
-  return Object.keys({ ...limitsOf(settings), ...files }).length > 0 || dashboardUsers;
+function hasFiles({ settings, files, dashboard }: TraefikFiles): boolean {
+  return Object.keys({ ...limitsOf(settings), ...files }).length > 0 || dashboard;
 }
 
 /** Mounts all that Traefik reads from files, and returns the flags for it. Changes nothing if there is none. */
@@ -63,7 +61,7 @@ function mountFiles(compose: Document, options: TraefikFiles): void {
     compose.setIn(["configs", name, "content"], content);
     compose.addIn([...service, "configs"], { source: name, target: `${folder}/${name}` });
   }
-  if (options.dashboardUsers) {
+  if (options.dashboard) {
     compose.setIn(["secrets", usersFile, "environment"], dashboardUsersVariable);
     compose.setIn([...service, "secrets"], compose.createNode([{ source: usersFile, target: usersFile, mode: 0o400 }]));
   }
@@ -88,10 +86,10 @@ function limitsOf({ maxRequestsPerClient, maxRequestMegabytes }: TraefikFiles["s
   };
 }
 
-function ownRoutes({ settings, dashboard, dashboardUsers }: TraefikFiles): object {
+function ownRoutes({ settings, dashboard }: TraefikFiles): object {
   const entryPoints = ["traefik"];
   const users = { "dashboard-users": { basicAuth: { usersFile: `/run/secrets/${usersFile}` } } };
-  const middlewares = { ...limitsOf(settings), ...(dashboardUsers ? users : {}) };
+  const middlewares = { ...limitsOf(settings), ...(dashboard ? users : {}) };
   return {
     routers: {
       files: { entryPoints, rule: `Path(\`${filesPath}\`)`, service: "ping@internal", priority: 100 },
@@ -101,8 +99,9 @@ function ownRoutes({ settings, dashboard, dashboardUsers }: TraefikFiles): objec
               entryPoints,
               rule: "PathPrefix(`/`)",
               service: "api@internal",
+              middlewares: Object.keys(users),
               // the password must not cross the network in clear
-              ...(dashboardUsers ? { middlewares: Object.keys(users), tls: {} } : {}),
+              tls: {},
             },
           }
         : {}),

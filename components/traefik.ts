@@ -5,7 +5,7 @@ import { traefikVersion } from "../settings/traefik-version";
 import { consulSocketVolume } from "./consul";
 import { monitoringNetwork } from "./monitoring";
 import { dashboardPort } from "./firewall-rules";
-import { addFiles, hasFiles, type TraefikFiles } from "./traefik-files";
+import { addFiles, type TraefikFiles } from "./traefik-files";
 import { publishFlags, publishPorts } from "./traefik-ports";
 
 /** What the compose file of Traefik depends on. */
@@ -80,7 +80,7 @@ function traefikFlags(options: TraefikOptions): string[] {
           "--providers.consulcatalog.exposedByDefault=false",
         ]
       : []),
-    ...(dashboard ? ["--api.dashboard=true", ...(hasFiles(options) ? [] : ["--api.insecure=true"])] : []),
+    ...(dashboard ? ["--api.dashboard=true"] : []),
     ...(settings.accessLog ? ["--accesslog=true"] : []),
     ...(metrics
       ? [

@@ -105,9 +105,11 @@ const verbs: Readonly<Record<string, Verb>> = {
   },
   "set-dns-record": async () => {
     const spec = readSpec(dnsRecordSpec);
-    // a record that exists already has printed its name
-    await setAddress(dnsServerOf(spec), spec, (process.env["PULUMI_COMMAND_STDOUT"] ?? "") !== "");
-    return spec.name;
+    const place = `${spec.name} at ${spec.server.address}`;
+    // The last run has printed where it created the record; older versions printed only the name.
+    const isOurs = [place, spec.name].includes(process.env["PULUMI_COMMAND_STDOUT"]?.trim() ?? "");
+    await setAddress(dnsServerOf(spec), spec, isOurs);
+    return place;
   },
   "remove-dns-record": async () => {
     const spec = readSpec(dnsRecordSpec);

@@ -21,7 +21,7 @@ import type { ItemRule, Rule } from "./rule";
 import type { ShapedSettings } from "./schema";
 import { peersAreReal } from "./special-networks";
 import { dnsChallengeHasServer, tlsSecretsHaveUse, vaultCertifiesItsNames } from "./tls";
-import { flagsAreFree, usersNeedDashboard } from "./traefik";
+import { dashboardHasUsers, flagsAreFree } from "./traefik";
 import { vaultFitsItsImage, vaultHasOneSeal } from "./vault";
 
 export const itemRules: readonly ItemRule<ShapedSettings>[] = [
@@ -57,7 +57,7 @@ export const rules: readonly Rule<ShapedSettings>[] = [
   dnsKeyHasUse,
   publishNeedsTraefik3,
   flagsAreFree,
-  usersNeedDashboard,
+  dashboardHasUsers,
   joinsHaveTheirTime,
   ...autoscaleRules,
 ];

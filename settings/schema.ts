@@ -132,12 +132,10 @@ export const settingsShape = {
   traefik: traefik.prefault({}).describe("Limits, access log, middlewares and flags of Traefik."),
   dashboard: onOff
     .default(false)
-    .describe("Serve Traefik's dashboard on port 8080 of the managers. Only adminCidrs can connect to it."),
+    .describe("Serve Traefik's dashboard by HTTPS on port 8080 of the managers, for adminCidrs. Needs dashboardUsers."),
   dashboardUsers: dashboardUsers
     .optional()
-    .describe(
-      "Users of the dashboard with hashed passwords, as `htpasswd -nB NAME` prints them. A secret. With this key, the dashboard asks for a password and needs HTTPS. Without it, everyone in adminCidrs can use the dashboard.",
-    ),
+    .describe("Users of the dashboard with hashed passwords, as `htpasswd -nB NAME` prints them. A secret."),
   keyPair: nonEmpty
     .optional()
     .describe("Nova key pair with which people can log in to the servers. The program has its own key."),

@@ -52,13 +52,18 @@ export const dashboardUsers = text(
 /** Key of the secret. */
 export const dashboardSecretKeys = ["dashboardUsers"] as const;
 
-export const usersNeedDashboard: Rule<{ dashboard: boolean; dashboardUsers: unknown }> = ({
-  dashboard,
-  dashboardUsers: users,
-}) => {
+/** The dashboard needs a password, because every container in the network `proxy` can reach it. */
+export const dashboardHasUsers: Rule<{ dashboard: boolean; dashboardUsers: unknown }> = (
+  { dashboard, dashboardUsers: users },
+  unset,
+) => {
+  const path = "settings.dashboardUsers";
+  if (dashboard === true && unset.has("dashboardUsers")) {
+    const command = "htpasswd -nB NAME | pulumi config set --secret swarm:dashboardUsers";
+    return [{ path, problem: `missing, but settings.dashboard needs it; run \`${command}\`.` }];
+  }
   if (users === undefined || dashboard !== false) return [];
-  const problem = "has no effect without settings.dashboard; set that to true, or remove this key.";
-  return [{ path: "settings.dashboardUsers", problem }];
+  return [{ path, problem: "has no effect without settings.dashboard; set that to true, or remove this key." }];
 };
 
 /** Flags that would break the ingress, with the reason and what to do. */

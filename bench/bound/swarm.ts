@@ -88,7 +88,6 @@ async function deployTraefik({ settings }: ClusterSource, { access }: BootingClu
     settings: settings.traefik,
     publish: settings.publish,
     files: {},
-    dashboardUsers: false,
     readTimeoutSeconds: settings.ingressReadTimeoutSeconds,
     dashboard: settings.dashboard,
     metrics: false,

@@ -20,7 +20,7 @@ export interface Comparison {
 /** Compares an application with what the swarm runs of it. Changes nothing. */
 export async function compareApplication(access: ClusterAccess, application: Application): Promise<Comparison> {
   const { name, compose, values } = application;
-  const text = stackText(name, stackFiles(name, compose, values).compose);
+  const text = stackText(name, stackFiles(name, compose, values, access.privateKey).compose);
   return withManager(
     access,
     async (manager) => {

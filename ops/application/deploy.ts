@@ -42,7 +42,8 @@ export async function deployApplication(
   const { name, compose, values } = application;
   const parsed = parseCompose(compose);
   const spec = { name, deadlineSeconds };
-  const { hash } = stackText(name, stackFiles(name, compose, values).compose);
+  const secretKey = access.privateKey;
+  const { hash } = stackText(name, stackFiles(name, compose, values, secretKey).compose);
   return withManagers(access, async (managers) => {
     const taken = takenNames(name, parsed, await managers.use(listServices));
     if (taken.length > 0)
@@ -59,7 +60,7 @@ export async function deployApplication(
     const listUnready = await managers.use((manager) => watchNewTasks(manager, name));
     const isForced = isChangedByHand(former, before);
     try {
-      const deployed = { name, deadlineSeconds: deadlineSeconds + settleSeconds, isForced, listUnready };
+      const deployed = { name, deadlineSeconds: deadlineSeconds + settleSeconds, isForced, secretKey, listUnready };
       await deployStack(access, deployed, compose, values, logins);
     } catch (error) {
       const logs = await managers.use((manager) => readFailedLogs(manager, name)).catch(messageOf);
@@ -69,7 +70,7 @@ export async function deployApplication(
       throw new OperationError([messageOf(error), logs, `stack ${name}: ${end}`].filter(Boolean).join("\n"));
     }
     const after = await managers.use((manager) => listStackServices(manager, name));
-    const description = descriptionOf(application, access.privateKey) + servicesComment(after);
+    const description = descriptionOf(application, secretKey) + servicesComment(after);
     await managers.use((manager) => recordDescription(manager, name, description));
     return after.map(({ Spec }) => Spec.Name).sort();
   });

@@ -31,6 +31,8 @@ const removalSeconds = 60;
 export interface DeploySpec extends StackSpec {
   /** True to deploy the same text again, which undoes manual changes. Default: false. */
   readonly isForced?: boolean;
+  /** Key for the names of its secrets, see `stackFiles`. Default: none. */
+  readonly secretKey?: string;
   /** Returns more reasons why services are not ready. Default: none. */
   readonly listUnready?: (manager: DockerNode, services: readonly SwarmService[]) => Promise<readonly string[]>;
 }
@@ -51,7 +53,7 @@ export async function deployStack(
   environment: FileValues,
   logins: RegistryLogins = {},
 ): Promise<void> {
-  const { compose, files } = stackFiles(spec.name, text, environment);
+  const { compose, files } = stackFiles(spec.name, text, environment, spec.secretKey);
   const routing = await withManagers(access, async (managers) => {
     await managers.use((manager) =>
       deployIfNew(manager, stackText(spec.name, compose), { files, logins, isForced: spec.isForced }),

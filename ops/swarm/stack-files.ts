@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { createHash, createHmac } from "node:crypto";
 import { parseDocument } from "yaml";
 import { stackLabel } from "../../settings/names";
 import type { DockerNode } from "../connection/docker";
@@ -26,6 +26,8 @@ const hashLength = 12;
  * specification has these fields, but `docker stack deploy` does not support them. So the program creates the configs
  * and secrets itself and names them after their content.
  *
+ * @param secretKey a secret of the cluster, for stacks whose secrets a person may have chosen. Every reader of the
+ *   services sees the names, and could check a guess against a hash without a key.
  * @returns the compose file, which refers to them as external, and the files to create before it is deployed.
  * @throws OperationError when the environment lacks a secret.
  */
@@ -33,6 +35,7 @@ export function stackFiles(
   stack: string,
   compose: string,
   environment: FileValues,
+  secretKey?: string,
 ): { readonly compose: string; readonly files: readonly SwarmFile[] } {
   const document = parseDocument(compose);
   const tree = document.toJS() as Partial<
@@ -48,7 +51,7 @@ export function stackFiles(
         );
       }
       if (content === undefined) continue;
-      const file = swarmFile(stack, kind, name, content);
+      const file = swarmFile(stack, kind, name, content, kind === "secrets" ? secretKey : undefined);
       document.setIn([kind, name], { name: file.name, external: true });
       files.push(file);
     }
@@ -56,14 +59,21 @@ export function stackFiles(
   return { compose: files.length === 0 ? compose : document.toString({ lineWidth: 0 }), files };
 }
 
-/** Names a file after its content. @param name its name in the compose file. */
+/**
+ * Names a file after its content.
+ *
+ * @param name its name in the compose file.
+ * @param key key of the hash in the name. Default: none.
+ */
 export function swarmFile(
   stack: string,
   kind: SwarmFile["kind"],
   name: string,
   content: SwarmFile["content"],
+  key?: string,
 ): SwarmFile {
-  const hash = createHash("sha256").update(content).digest("hex").slice(0, hashLength);
+  const hasher = key === undefined ? createHash("sha256") : createHmac("sha256", key);
+  const hash = hasher.update(content).digest("hex").slice(0, hashLength);
   return { kind, name: `${`${stack}_${name}`.slice(0, nameLength - hashLength - 1)}-${hash}`, content };
 }
 

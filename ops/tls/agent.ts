@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { CertificatePair } from "../../settings/certificate-pairs";
 import { messageOf } from "../errors";
-import { factsOf, type Certificates } from "./certificates";
+import { factsOf, servedPairs, type Certificates } from "./certificates";
 import { localConfigs } from "./local-configs";
 import { accountKey, unseal } from "./sealing";
 import { readCertificates } from "./certificate-store";
@@ -35,9 +35,8 @@ let written: { readonly text: string; readonly certificates: Certificates } | un
  * The certificates that are in the settings, with their private keys. One that was sealed by another cluster is left
  * out.
  */
-function pairsOf({ given, issued }: Certificates): CertificatePair[] {
-  const sealed = [...given, ...settings.names.map((name) => issued[name]?.pair)].filter((pair) => pair !== undefined);
-  return sealed.flatMap(({ certificate, key }) => {
+function pairsOf(certificates: Certificates): CertificatePair[] {
+  return servedPairs(certificates, settings.names).flatMap(({ certificate, key }) => {
     const privateKey = unseal(secret, certificate, key);
     return privateKey === undefined ? [] : [{ certificate, privateKey }];
   });
@@ -69,10 +68,11 @@ async function keepLooking(): Promise<void> {
 }
 
 /** https://prometheus.io/docs/instrumenting/exposition_formats/ */
-function metrics({ given, issued }: Certificates): string {
-  const of = settings.names.map((name) => ({ name, ...issued[name] }));
-  const pairs = [...given, ...of.map(({ pair }) => pair)].filter((pair) => pair !== undefined);
-  const facts = pairs.map(({ certificate }) => factsOf(certificate));
+function metrics(certificates: Certificates): string {
+  const of = settings.names.map((name) => ({ name, ...certificates.issued[name] }));
+  const facts = servedPairs(certificates, settings.names)
+    .map(({ certificate }) => factsOf(certificate))
+    .filter(({ names }, index, all) => all.findIndex((other) => other.names[0] === names[0]) === index);
   const metric = (name: string, help: string, rows: (readonly [domain: string | undefined, value: number])[]): string =>
     [
       `# HELP swarm_certificate_${name} ${help}`,

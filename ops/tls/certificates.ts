@@ -17,6 +17,10 @@ export interface Issued {
   readonly error?: string;
   /** True if a person wants a new certificate now. */
   readonly isAsked?: boolean;
+  /** The certificate authority of the last attempt: the URL of its directory, or "vault". */
+  readonly authority?: string;
+  /** True if `pair` is from an authority that the settings no longer name. */
+  readonly isOutdated?: boolean;
 }
 
 /** All certificates of the cluster: the record that the swarm keeps. */
@@ -67,12 +71,15 @@ export function pauseMinutes(failures: number): number {
   return Math.min(5 * 2 ** (failures - 1), 12 * 60);
 }
 
-/** The first name that needs a certificate now: it has none, two thirds of its time have passed, or somebody asked. */
+/**
+ * The first name that needs a certificate now: it has none or an outdated one, two thirds of its time have passed, or
+ * somebody asked.
+ */
 export function nextName({ issued }: Certificates, names: readonly string[], now: number): string | undefined {
   return names.find((name) => {
-    const { pair, retryAt = 0, isAsked = false } = issued[name] ?? {};
+    const { pair, retryAt = 0, isAsked = false, isOutdated = false } = issued[name] ?? {};
     if (now < retryAt && retryAt - now < 2 * longestPause) return false;
-    if (pair === undefined || isAsked) return true;
+    if (pair === undefined || isAsked || isOutdated) return true;
     const { start, end } = factsOf(pair.certificate);
     return now >= start + ((end - start) * 2) / 3;
   });
@@ -101,6 +108,24 @@ export function afterRefusal(issued: Issued, error: string, until = 0): Issued {
 export function afterRenewal(pair: SealedPair, now: number): Issued {
   const { start, end } = factsOf(pair.certificate);
   return { pair, failures: 0, retryAt: now + Math.min((end - start) / 3, longestPause) };
+}
+
+/** The record under the settings' authority. If that is a new one, the pauses of the old one no longer count. */
+export function withAuthority(issued: Issued, authority: string): Issued {
+  const isSame = (issued.authority ?? authority) === authority;
+  return { ...issued, authority, ...(isSame ? {} : { failures: 0, retryAt: 0, isOutdated: true }) };
+}
+
+/**
+ * The certificates that Traefik gets. Of two with the same names, it uses the first. So those that last longest come
+ * first.
+ *
+ * @param names the names in the settings whose certificates are issued.
+ */
+export function servedPairs({ given, issued }: Certificates, names: readonly string[]): SealedPair[] {
+  return [...given, ...names.map((name) => issued[name]?.pair)]
+    .filter((pair) => pair !== undefined)
+    .sort((one, other) => factsOf(other.certificate).end - factsOf(one.certificate).end);
 }
 
 /** Asks for new certificates now, whatever failed before. */

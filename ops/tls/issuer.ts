@@ -7,6 +7,7 @@ import {
   afterAttempt,
   factsOf,
   nextName,
+  withAuthority,
   afterRefusal,
   afterRenewal,
   type Certificates,
@@ -85,13 +86,15 @@ function proofByDns(): DnsProof | undefined {
   return serverProof({ address, key: { name: keyName, algorithm, secret: dnsKey } }, dns.zone);
 }
 
+const authorityOf = (name: string): string => (vaultNames.includes(name) ? "vault" : directory);
+
 /** Without names that are no longer in the settings, and without those whose key another cluster has sealed. */
 function ownCertificates({ given, issued }: Certificates): Certificates {
   const own = Object.entries(issued).filter(
     ([name, { pair }]) =>
       names.includes(name) && (pair === undefined || unseal(secret, pair.certificate, pair.key) !== undefined),
   );
-  return { given, issued: Object.fromEntries(own) };
+  return { given, issued: Object.fromEntries(own.map(([name, one]) => [name, withAuthority(one, authorityOf(name))])) };
 }
 
 /** Changes what the record says about a name. */
@@ -101,7 +104,7 @@ function changeEntry(
 ): (before: Certificates) => Certificates {
   return (before) => {
     const { given, issued } = ownCertificates(before);
-    return { given, issued: { ...issued, [name]: change(issued[name]) } };
+    return { given, issued: { ...issued, [name]: withAuthority(change(issued[name]), authorityOf(name)) } };
   };
 }
 

@@ -109,6 +109,6 @@ while mountpoint -q $path && ! umount $path; do
   [ $seconds -le 120 ] || { echo "$path is still in use after 120 s; stop the services that use it" >&2; exit 1; }
   sleep 1
 done
-systemctl --quiet disable ${mountUnit}
+[ ! -e /etc/systemd/system/${mountUnit} ] || systemctl --quiet disable ${mountUnit}
 rm -f /etc/systemd/system/${mountUnit}
 systemctl daemon-reload`;

@@ -76,10 +76,22 @@ export function substituteAll(document: Document, environment: NodeJS.ProcessEnv
       // `docker compose config` prints the mode of a file as text, e.g. "0440"
       const value: unknown = typedKeys.has(name) && /^[\w.]+$/.test(text) ? parse(text, { customTags }) : undefined;
       node.value = typeof value === "number" || typeof value === "boolean" ? value : text;
-      const isFromShell = [...before.matchAll(/\$\{?(\w+)/g)].some(
-        ([, one = ""]) => one !== stackVariable && (environment[one] ?? "") !== "",
-      );
-      if (isFromShell && name !== "image") found.fromShell.add(text);
+      if (name !== "image" && usesShell(before, environment)) found.fromShell.add(text);
+      // a list of labels becomes a map, in which the value stands alone
+      if (names.at(-1) === "labels" && name === "" && usesShell(afterName(before), environment))
+        found.fromShell.add(afterName(text));
     },
   });
+}
+
+/** True if a text gets the value of a variable of the shell. */
+function usesShell(text: string, environment: NodeJS.ProcessEnv): boolean {
+  return [...text.matchAll(/\$\{?(\w+)/g)].some(
+    ([, one = ""]) => one !== stackVariable && (environment[one] ?? "") !== "",
+  );
+}
+
+/** The value of "name=value". */
+function afterName(pair: string): string {
+  return pair.slice(pair.indexOf("=") + 1);
 }

@@ -10,6 +10,7 @@ import { imageReference, planCluster, plannedParts } from "../../components/plan
 import { shutdownGraceSeconds, traefikCompose, type TraefikOptions } from "../../components/traefik";
 import { templateHash } from "../../components/user-data";
 import { platformStacks } from "../../settings/names";
+import { htpasswd } from "../support/htpasswd";
 import { goodSettings } from "../support/settings";
 import { noExtras } from "../support/traefik-server";
 
@@ -66,7 +67,7 @@ describe("planFirewall", () => {
     expect(openTo("nodes")).not.to.include("esp");
     expect(openTo("nodes", { overlayEncryption: true })).to.include("esp");
     expect(openTo("adminCidrs")).to.deep.equal([22]);
-    expect(openTo("adminCidrs", { dashboard: true })).to.deep.equal([22, 8080]);
+    expect(openTo("adminCidrs", { dashboard: true, dashboardUsers: htpasswd("alice", "a") })).to.deep.equal([22, 8080]);
   });
 
   it("gives each rule a unique name and a reason", () => {
@@ -236,7 +237,9 @@ describe("traefikCompose", () => {
     expect(traefik().ports).to.deep.equal([80, 443]);
     expect(traefik().command.join()).not.to.include("api");
     expect(traefik({ dashboard: true }).ports).to.deep.equal([80, 443, 8080]);
-    expect(traefik({ dashboard: true }).command).to.include("--api.insecure=true");
+    expect(traefik({ dashboard: true }).command)
+      .to.include("--api.dashboard=true")
+      .and.not.to.include("--api.insecure=true");
   });
 
   it("still serves requests during shutdown until the ingress address has moved, and is not killed before", () => {

@@ -10,6 +10,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import { parse } from "yaml";
 import { TraefikServer, type FakeService } from "../support/traefik-server";
+import { htpasswd } from "../support/htpasswd";
 import { until } from "../support/until";
 
 /** Blocks of YAML in docs/services.md. */
@@ -99,10 +100,9 @@ describe("Traefik as it is deployed", () => {
         unused: { port: 5999, cidrs },
       },
       traefik: { accessLog: true, maxRequestsPerClient: 2, maxRequestMegabytes: 1, flags: ["--log.level=WARN"] },
-      dashboard: true,
     },
     files: { "headers.yml": JSON.stringify({ http: example("http", "headers") }) },
-    dashboardUsers: "alice:$2b$05$abcdefghijklmnopqrstuupx2xBUC4954936wVIjyyPHmUBFu0wCW\n",
+    dashboardUsers: htpasswd("alice", "open sesame"),
     services: {
       db_db: service(db.deploy.labels),
       mqtt_broker: service({
@@ -256,7 +256,7 @@ describe("Traefik as it is deployed", () => {
     it("is unhealthy if it cannot read a file, so that a rollout stops", async () => {
       expect(await server.isHealthy()).to.equal(true);
       const broken = { "headers.yml": "http: {middlewares: {headers: {headers: {frameDenied: true}}}}" };
-      const other = await start("127.0.6.4", { files: broken, settings: { dashboard: true } });
+      const other = await start("127.0.6.4", { files: broken, dashboardUsers: htpasswd("alice", "a") });
       expect(await other.isHealthy(), other.output).to.equal(false);
     });
   });

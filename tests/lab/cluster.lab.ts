@@ -16,6 +16,7 @@ import { platformServices } from "./platform-services";
 import { rollout } from "./rollout";
 import { scalingKeepsTasks } from "./scaling-keeps-tasks";
 import { secondCluster } from "./second-cluster";
+import { dashboardSettings } from "./traefik";
 import {
   killPulumi,
   nameOf,
@@ -50,7 +51,7 @@ const inSoak = (title: string, step: () => Promise<void>): unknown => isSoak && 
  * starts with three nodes, and adds two managers later: on two slow cores, the full cluster loses requests.
  */
 const shape = isSoak
-  ? { "swarm:dashboard": true }
+  ? dashboardSettings
   : { "swarm:managers": 1, "swarm:workerGroups": { az1: { min: 1, max: 1 }, az2: { min: 1, max: 1 } } };
 const cluster = new LabStack("lab", { ...labConfiguration(), ...shape });
 
@@ -243,7 +244,8 @@ describe("a cluster on the lab", () => {
       const before = await serviceVersions();
       expect(before, "every image by digest").to.match(/^(\S+ \d+ \S+@sha256:[0-9a-f]{64}\n)+$/);
       cluster.editConfig((config) => {
-        config["swarm:dashboard"] = false;
+        delete config["swarm:dashboard"];
+        delete config["swarm:dashboardUsers"];
         config["swarm:deadlines"] = { ...(config["swarm:deadlines"] as object), stackReadyMinutes: 21 };
       });
       const url = await demoUrl();

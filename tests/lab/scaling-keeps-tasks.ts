@@ -34,7 +34,6 @@ export function scalingKeepsTasks(cluster: LabStack): void {
   it("scales out and in, and keeps a job, a host port, max_replicas_per_node and a person's drain", async () => {
     const restore = cluster.editConfig((config) => {
       Object.assign(config, {
-        "swarm:dashboard": false,
         "swarm:autoscale": { scaleInCooldownSeconds: 15 },
         "swarm:workerGroups": workerGroups,
       });

@@ -9,6 +9,7 @@ import { say } from "./support/run";
 import { labConfiguration, LabStack } from "./support/stack";
 import { sendRequests } from "./support/traffic";
 import { countIpsecStates, findOpenPorts } from "./support/network-probes";
+import { dashboardSettings } from "./traefik";
 
 const cidr = "10.30.0.0/24";
 const network = "elsewhere";
@@ -26,7 +27,7 @@ const other = new LabStack("other", {
   "swarm:networkCidr": cidr,
   "swarm:ingressMode": "none",
   "swarm:images": { ...(labConfiguration()["swarm:images"] as object), traefik: "traefik:v2.9" },
-  "swarm:dashboard": true,
+  ...dashboardSettings,
   "swarm:overlayEncryption": true,
   "swarm:deadlines": { nodeReadyMinutes: 60, stackReadyMinutes: 40 },
 });

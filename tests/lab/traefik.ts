@@ -17,11 +17,13 @@ const fileContent = `http:
     framed: {rule: "Path(\`/framed\`)", middlewares: [headers], service: ping@internal}
 `;
 
+/** Turns the dashboard on. */
+export const dashboardSettings = { "swarm:dashboard": true, "swarm:dashboardUsers": htpasswd("alice", "open sesame") };
+
 /** What `traefikOnCluster` needs in the configuration of the cluster. */
 export const traefikSettings = {
   "swarm:traefik": { accessLog: true, maxRequestMegabytes: 1, files: [file], flags: ["--accesslog.format=json"] },
-  "swarm:dashboard": true,
-  "swarm:dashboardUsers": htpasswd("alice", "open sesame"),
+  ...dashboardSettings,
 };
 
 /** Sends a request from this machine, which is in `adminCidrs`, and returns the headers of the answer. */

@@ -30,12 +30,11 @@ describe("the program with a registry cache", () => {
   });
 
   it("uses a login only if configured, because all containers can then pull its images", async () => {
-    const secret = "SWARM_SECRET_REGISTRY_CACHE";
-    expect(secretOf(await run({ registryCache: {}, registries })), secret).to.equal("# login and proxy\n");
+    const salt = /# [0-9a-f]{64}\n$/;
+    expect(secretOf(await run({ registryCache: {}, registries }))).to.match(new RegExp(`^${salt.source}`));
     const proxy = { https: "http://proxy.example:3128" };
-    expect(secretOf(await run({ registryCache: { login: true }, registries, proxy }))).to.equal(
-      `# login and proxy
-export REGISTRY_PROXY_USERNAME='hub'
+    expect(secretOf(await run({ registryCache: { login: true }, registries, proxy }))?.replace(salt, "")).to.equal(
+      `export REGISTRY_PROXY_USERNAME='hub'
 export REGISTRY_PROXY_PASSWORD='it'\\''s hidden'
 export HTTPS_PROXY='http://proxy.example:3128'
 `,

@@ -96,6 +96,13 @@ export const badIngressSettings: readonly (readonly [string, Record<string, unkn
     ["settings.dashboardUsers: the value, a secret, is not allowed; use lines as `htpasswd -nB NAME` prints them."],
   ],
   [
+    "a dashboard without users",
+    { dashboard: true },
+    [
+      "settings.dashboardUsers: missing, but settings.dashboard needs it; run `htpasswd -nB NAME | pulumi config set --secret swarm:dashboardUsers`.",
+    ],
+  ],
+  [
     "users of a dashboard that does not exist",
     { dashboardUsers: "alice:$2y$05$abcdefghijklmnopqrstuupx2xBUC4954936wVIjyyPHmUBFu0wCW\n\n" },
     ["settings.dashboardUsers: has no effect without settings.dashboard; set that to true, or remove this key."],

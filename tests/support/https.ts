@@ -164,7 +164,6 @@ export class Ingress {
       proxyProtocolFrom: [],
       publish: {},
       files: {},
-      dashboardUsers: false,
       settings: { accessLog: false, files: [], flags: [] },
     });
     const { traefik } = (

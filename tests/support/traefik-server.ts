@@ -10,7 +10,7 @@ import { Background, imageProgram } from "./tools";
 import { until } from "./until";
 
 /** The options of Traefik's compose file for settings without ports, limits, files and flags. */
-export const noExtras = { settings: goodSettings().traefik, publish: {}, files: {}, dashboardUsers: false } as const;
+export const noExtras = { settings: goodSettings().traefik, publish: {}, files: {} } as const;
 
 /** A service of the swarm: its labels, and the address of its task. */
 export interface FakeService {
@@ -25,7 +25,7 @@ export interface TraefikServerOptions {
   readonly settings?: Readonly<Record<string, unknown>>;
   /** Content of the project's files by name. */
   readonly files?: Readonly<Record<string, string>>;
-  /** The secret dashboardUsers. */
+  /** The secret dashboardUsers. It turns the dashboard on. */
   readonly dashboardUsers?: string;
   /** Services of the swarm by name. */
   readonly services?: Readonly<Record<string, FakeService>>;
@@ -60,14 +60,16 @@ export class TraefikServer {
 
   constructor(private readonly options: TraefikServerOptions) {
     const { settings: changes, files = {}, dashboardUsers, address, services } = options;
-    const settings = goodSettings(changes);
+    const settings = goodSettings({
+      ...changes,
+      ...(dashboardUsers === undefined ? {} : { dashboard: true, dashboardUsers }),
+    });
     this.deployed = parse(
       traefikCompose(readCompose("traefik"), {
         images: settings.images,
         settings: settings.traefik,
         publish: settings.publish,
         files,
-        dashboardUsers: dashboardUsers !== undefined,
         readTimeoutSeconds: settings.ingressReadTimeoutSeconds,
         dashboard: settings.dashboard,
         metrics: false,

@@ -461,6 +461,16 @@ volumes: {data: , shared: {driver_opts: {type: nfs, o: "addr=10.0.0.1", device: 
     expect([...reader.fromShell]).to.deep.equal(["serve --password hunter2"]);
   });
 
+  it("tells that of the value of a label in a list, too", () => {
+    const { reader } = read(
+      'services: {a: {image: a, labels: ["one=$ONE"], deploy: {labels: ["two=Bearer $TWO", "$KEY=public"]}}}',
+      { ONE: "hunter1", TWO: "hunter2", KEY: "three" },
+    );
+    expect([...reader.fromShell])
+      .to.include.members(["hunter1", "Bearer hunter2"])
+      .and.not.to.include("public");
+  });
+
   it("names the variables that are not set", () => {
     const { reader } = read('services: {a: {image: "a:$A$B${C:-1}"}}', { B: "1" });
     expect([[...reader.unset], reader.faults]).to.deep.equal([["A"], []]);

@@ -8,6 +8,7 @@ import { Engines } from "../../support/engines";
 import { outputsOf } from "../../support/swarm";
 import { TestProject, type Result } from "../../support/swarmctl";
 import { debianPrograms, type Background } from "../../support/tools";
+import { swarmFile } from "../../../ops/swarm/stack-files";
 import { htpasswd } from "../../support/htpasswd";
 import { until } from "../../support/until";
 import { runVerb } from "../../support/verbs";
@@ -129,6 +130,10 @@ describe("an application and a registry with a login, with a real engine", () =>
     expect(await docker("service inspect shop_web --format '{{.Spec.TaskTemplate.ContainerSpec.Image}}'")).to.match(
       /app:1@sha256:[0-9a-f]{64}$/,
     );
+    const guess = swarmFile("shop", "secrets", "password", "password 1\n").name;
+    expect(await docker("secret ls --format '{{.Name}}'"))
+      .to.match(/^shop_password-\w+$/)
+      .and.not.to.equal(guess);
     // a task runs before it has written anything
     await until("its greeting", async () => (await docker("service logs --raw shop_web")) === "greeting 1");
     expect(await engines.run(name, "ls /dev/shm | grep docker || true")).to.equal("");

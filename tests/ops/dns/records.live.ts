@@ -36,8 +36,10 @@ describe("DNS records on a real server", () => {
         PULUMI_COMMAND_STDOUT: last,
       });
     const first = await run("set-dns-record", "192.0.2.1");
-    expect(first).to.deep.equal({ code: 0, stdout: `www.${zone}\n`, stderr: "" });
+    expect(first).to.deep.equal({ code: 0, stdout: `www.${zone} at ${server.address}\n`, stderr: "" });
     expect(await addresses("www")).to.deep.equal(["192.0.2.1"]);
+    const moved = await run("set-dns-record", "192.0.2.2", `www.${zone} at 192.0.2.53`);
+    expect(moved.stderr, "on a new server, the name belongs to somebody else").to.include("did not create");
     expect((await run("set-dns-record", "192.0.2.2", first.stdout)).code).to.equal(0);
     expect(await addresses("www")).to.deep.equal(["192.0.2.2"]);
     expect((await run("remove-dns-record", "192.0.2.2")).code).to.equal(0);

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { createPrivateKey, createPublicKey, sign, verify } from "node:crypto";
 import { expect } from "chai";
 import { deriveCertificates } from "../../../components/certificates";
@@ -9,6 +10,8 @@ import {
   pauseMinutes,
   afterRefusal,
   afterRenewal,
+  servedPairs,
+  withAuthority,
   type Certificates,
   type Issued,
 } from "../../../ops/tls/certificates";
@@ -85,6 +88,24 @@ describe("the plan of the issuer", () => {
       issued: { "a.example": afterAttempt(undefined, Date.parse("2031-01-01")) },
     };
     expect(nextName(record, ["a.example"], now)).to.equal("a.example");
+  });
+
+  it("replaces the certificate of a name that has a new authority, and tries again after a refusal", () => {
+    const next = (issued: Issued, time = now): unknown =>
+      nextName({ given: [], issued: { "a.example": withAuthority(issued, "new") } }, ["a.example"], time);
+    const renewed = afterRenewal(pair, now);
+    expect([next(renewed), next({ ...renewed, authority: "new" })]).to.deep.equal([undefined, undefined]);
+    const old = { ...renewed, authority: "old" };
+    expect(next(old)).to.equal("a.example");
+    const refused = afterRefusal(afterAttempt(withAuthority(old, "new"), now), "no");
+    expect([next(refused), next(refused, now + 5 * minute)]).to.deep.equal([undefined, "a.example"]);
+  });
+
+  it("gives Traefik a newer issued certificate before the operator's old one", () => {
+    const words = "req -x509 -newkey ed25519 -nodes -keyout /dev/null -days 1 -subj /CN=a.example".split(" ");
+    const old = { certificate: execFileSync("openssl", words, { stdio: "pipe" }).toString(), key: "" };
+    const record = { given: [old], issued: { "a.example": good, "gone.example": good } };
+    expect(servedPairs(record, ["a.example", "c.example"])).to.deep.equal([pair, old]);
   });
 
   it("is listed with the reason of a failure", () => {

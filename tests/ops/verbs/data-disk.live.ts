@@ -11,6 +11,7 @@ const systemctl = `#!/bin/sh
 unit=/etc/systemd/system/srv-data.mount
 case "$*" in
   "start srv-data.mount") mountpoint -q /srv/data || mount "$(sed -n s/^What=//p $unit)" "$(sed -n s/^Where=//p $unit)" ;;
+  *"disable srv-data.mount") test -e $unit ;;
 esac
 `;
 
@@ -65,6 +66,8 @@ losetup --set-capacity "$device"
 sh mount.sh ${id} 2
 cat /srv/data/table
 grep -c "^$device may grow" notes
+sh unmount.sh
+# as after an update that was interrupted
 sh unmount.sh
 mountpoint -q /srv/data || echo unmounted
 ls units`);
