@@ -1,10 +1,12 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
+import { retryOnConflict } from "../../ops/connection/docker";
+import { withManager } from "../../ops/connection/managers";
 import { quote } from "../../ops/connection/quote";
 import { htpasswd } from "../support/htpasswd";
 import { secondsUntil } from "./support/faults";
-import { onManager, onWorker } from "./support/on-manager";
+import { asRoot, onManager, onWorker } from "./support/on-manager";
 import { logFolder, refusal, say, type RunResult } from "./support/run";
 import type { LabStack } from "./support/stack";
 import { swarmctl } from "./support/swarmctl";
@@ -117,11 +119,11 @@ export function privateRegistryOnCluster(cluster: LabStack): void {
     expect(await tasks()).to.equal(before);
     // Docker keeps the login of a service when the service is updated. The worker starts without the images.
     const ofBlog = "--filter label=com.docker.stack.namespace=blog";
-    const update = async (options: string): Promise<string> =>
-      onManager(
-        outputs.access,
-        `for s in blog_db blog_wordpress; do docker service update --detach ${options} $s; done`,
-      );
+    const update = async (options: string): Promise<void> =>
+      withManager(outputs.access, async (manager) => {
+        for (const service of ["blog_db", "blog_wordpress"])
+          await retryOnConflict(async () => asRoot(manager, `docker service update --detach ${options} ${service}`));
+      });
     await update(`--replicas 0 --constraint-add node.hostname==${worker}`);
     const prune = `docker container prune --force ${ofBlog} >/dev/null; docker ps --all --quiet ${ofBlog}`;
     await secondsUntil("the blog to end", 3, async () => (await onWorker(outputs, worker, prune)) === "");
