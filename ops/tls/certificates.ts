@@ -125,7 +125,9 @@ export function withAuthority(issued: Issued, authority: string): Issued {
 export function servedPairs({ given, issued }: Certificates, names: readonly string[]): SealedPair[] {
   return [...given, ...names.map((name) => issued[name]?.pair)]
     .filter((pair) => pair !== undefined)
-    .sort((one, other) => factsOf(other.certificate).end - factsOf(one.certificate).end);
+    .map((pair) => ({ pair, end: factsOf(pair.certificate).end }))
+    .sort((one, other) => other.end - one.end)
+    .map(({ pair }) => pair);
 }
 
 /** Asks for new certificates now, whatever failed before. */
