@@ -131,7 +131,7 @@ function createDemoStack(
   opts: pulumi.ComponentResourceOptions,
 ): Stack {
   const compose = demoCompose(readCompose("demo"), {
-    images: { whoami: image("whoami"), traefik: image("traefik") },
+    image: image("whoami"),
     workers: Object.values(spec.plan.workers).flat().length,
     https: spec.settings.tls !== undefined,
   });

@@ -100,7 +100,7 @@ async function deployTraefik({ settings }: ClusterSource, { access }: BootingClu
 
 async function deployDemo({ settings, plan }: ClusterSource, { access }: BootingCluster): Promise<void> {
   const compose = demoCompose(readCompose("demo"), {
-    images: imagesOf(settings),
+    image: imagesOf(settings).whoami,
     workers: Object.values(plan.workers).flat().length,
     https: false,
   });

@@ -22,10 +22,14 @@ services:
         traefik.enable: "true"
         traefik.http.routers.whoami.entrypoints: web
         traefik.http.routers.whoami.rule: PathPrefix(`${DEMO_PATH}`)
-        # a task whose node died, or that ended, stays in Traefik's list for up to 15 s: another task gets the request; components/demo.ts
-        # adds the labels by which no request meets it twice
+        # A task that has ended, or whose node has died, stays in Traefik's list for a while. The health check finds it within 9 s.
+        # Do not use a passive health check instead: it counts clients that hang up, so anyone can take all tasks out with it.
+        traefik.http.services.whoami.loadbalancer.healthcheck.path: /health
+        traefik.http.services.whoami.loadbalancer.healthcheck.interval: 5s
+        traefik.http.services.whoami.loadbalancer.healthcheck.timeout: 4s
+        # Until then, another task gets the request. An attempt takes up to 3 s, so the last one starts after these 9 s.
         traefik.http.routers.whoami.middlewares: whoami-retry
-        traefik.http.middlewares.whoami-retry.retry.attempts: "3"
+        traefik.http.middlewares.whoami-retry.retry.attempts: "5"
         traefik.http.middlewares.whoami-retry.retry.initialInterval: 100ms
         traefik.http.services.whoami.loadbalancer.server.port: "80"
       resources: {limits: {cpus: "0.5", memory: 64M}}

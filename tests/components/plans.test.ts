@@ -127,12 +127,8 @@ describe("the stacks that handle requests", () => {
 });
 
 describe("demoCompose", () => {
-  const demo = (
-    traefik: string,
-    workers: number,
-    https = false,
-  ): { labels: Record<string, string>; replicas: number } => {
-    const options = { images: { whoami: "whoami:1", traefik }, workers, https };
+  const demo = (workers: number, https = false): { labels: Record<string, string>; replicas: number } => {
+    const options = { image: "whoami:1", workers, https };
     const compose = parse(demoCompose(readCompose("demo"), options)) as {
       services: { whoami: { image: string; deploy: { labels: Record<string, string>; replicas: number } } };
     };
@@ -140,24 +136,13 @@ describe("demoCompose", () => {
     return compose.services.whoami.deploy;
   };
 
-  it("makes Traefik skip a task that it cannot reach, if its version supports that", () => {
-    const service = "traefik.http.services.whoami.loadbalancer.passivehealthcheck";
-    expect(demo("traefik:v3.6.12", 3).labels).to.deep.include({
-      [`${service}.maxfailedattempts`]: "1",
-      [`${service}.failurewindow`]: "15s",
-    });
-    expect(Object.keys(demo("traefik:v2.9", 3).labels).filter((label) => label.includes("passive"))).to.deep.equal([]);
-  });
-
   it("answers where Traefik redirects clients to", () => {
-    const entrypoints = [false, true].map(
-      (https) => demo("traefik", 3, https).labels["traefik.http.routers.whoami.entrypoints"],
-    );
+    const entrypoints = [false, true].map((https) => demo(3, https).labels["traefik.http.routers.whoami.entrypoints"]);
     expect(entrypoints).to.deep.equal(["web", "web,websecure"]);
   });
 
   it("has three replicas, but at most two per worker", () => {
-    expect([0, 1, 2, 40].map((workers) => demo("traefik", workers).replicas)).to.deep.equal([0, 2, 3, 3]);
+    expect([0, 1, 2, 40].map((workers) => demo(workers).replicas)).to.deep.equal([0, 2, 3, 3]);
   });
 });
 

@@ -33,7 +33,7 @@ const stranger = "127.0.6.9";
 
 /** A service of the swarm whose task is a server of this test. */
 function service(labels: Readonly<Record<string, string>>): FakeService {
-  return { address: tasks, labels: { "traefik.enable": "true", ...labels } };
+  return { addresses: [tasks], labels: { "traefik.enable": "true", ...labels } };
 }
 
 interface Answer {

@@ -12,10 +12,10 @@ import { until } from "./until";
 /** The options of Traefik's compose file for settings without ports, limits, files and flags. */
 export const noExtras = { settings: goodSettings().traefik, publish: {}, files: {} } as const;
 
-/** A service of the swarm: its labels, and the address of its task. */
+/** A service of the swarm: its labels, and the addresses of its tasks. */
 export interface FakeService {
   readonly labels: Readonly<Record<string, string>>;
-  readonly address: string;
+  readonly addresses: readonly string[];
 }
 
 export interface TraefikServerOptions {
@@ -78,7 +78,7 @@ export class TraefikServer {
         proxyProtocolFrom: [],
       }),
     ) as Deployed;
-    const own = { labels: this.deployed.services.traefik.deploy.labels, address };
+    const own = { labels: this.deployed.services.traefik.deploy.labels, addresses: [address] };
     this.services = { traefik_traefik: own, ...services };
   }
 
@@ -162,11 +162,12 @@ export class TraefikServer {
       case "/tasks":
         return names
           .filter((name) => filters.includes(`"${name}"`))
-          .map((name) => ({
-            ID: `${name}.1`,
-            Slot: 1,
+          .flatMap((name) => this.services[name]?.addresses ?? [])
+          .map((address, index) => ({
+            ID: address,
+            Slot: index + 1,
             Status: { State: "running" },
-            NetworksAttachments: [{ Network: { ID: "n1" }, Addresses: [`${this.services[name]?.address ?? ""}/24`] }],
+            NetworksAttachments: [{ Network: { ID: "n1" }, Addresses: [`${address}/24`] }],
           }));
       case "/networks":
         return [{ Id: "n1", Name: "proxy" }];
