@@ -95,6 +95,7 @@ export function userDataFor(
       ? undefined
       : { address: plan.addresses.vip, prefix: plan.addresses.prefix, priority: manager.priority };
   return renderUserData({
+    role: "worker",
     ...commonFacts(settings, plan, mtu, vip),
     name: place.name,
     address,

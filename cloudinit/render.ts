@@ -15,6 +15,7 @@ const userDataLimit = 49_151;
 export interface NodeFacts {
   /** Host name. */
   readonly name: string;
+  readonly role: "manager" | "worker";
   /** The node's own IPv4 address. */
   readonly address: string;
   /** IPv4 addresses of all managers. */
@@ -156,16 +157,17 @@ function writtenFiles(facts: NodeFacts): WrittenFile[] {
 }
 
 /**
- * Limits containers against the system's own services. Under full load the Docker Engine (with its part of the quorum),
- * keepalived and SSH get five sixths of the processor time (CPU weight 100 to 20). Without this, a busy engine could
- * answer too late. The swarm would then consider the node dead and start its containers elsewhere, which causes even
- * more load.
+ * Limits containers against the system's own services, whose CPU weight is 100. An engine that answers too late is
+ * considered dead, and the swarm starts its containers elsewhere, which causes even more load. So under full load the
+ * engine and SSH get five sixths of a worker's processor time. On a manager they get half: its containers are Traefik,
+ * Vault and Consul, and with a sixth Traefik loses requests while the engine is busy.
  */
-function containersSlice({ isHardened }: NodeFacts): WrittenFile {
+function containersSlice({ role, isHardened }: NodeFacts): WrittenFile {
+  const weight = role === "manager" ? 100 : 20;
   return {
     path: "/etc/systemd/system/containers.slice",
     permissions: "0644",
-    content: `[Slice]\nCPUWeight=20\n${isHardened === true ? hardening.containersSlice : ""}`,
+    content: `[Slice]\nCPUWeight=${weight}\n${isHardened === true ? hardening.containersSlice : ""}`,
   };
 }
 

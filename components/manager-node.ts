@@ -48,7 +48,7 @@ export function createManagerNode(
       holdsToken: false,
       userData: userDataOf(
         { settings, plan, identity, mtu: network.mtu },
-        planned.place.name,
+        { name: planned.place.name, role: "manager" },
         isAdded(args, planned) ? undefined : vip,
       ),
     },

@@ -22,13 +22,16 @@ export interface UserDataArgs {
   readonly vaultAuthority?: string;
 }
 
-/** Facts that are the same for all nodes of a role. None is secret. */
-type CommonFacts = Omit<NodeFacts, "name" | "address" | "hostKey" | "adminKey" | "joinToken" | "vaultAuthority">;
+/** Facts that nodes have in common. None is secret. */
+type CommonFacts = Omit<
+  NodeFacts,
+  "name" | "role" | "address" | "hostKey" | "adminKey" | "joinToken" | "vaultAuthority"
+>;
 
 /** Returns a function that renders a node's user data from its address. The result is secret. */
 export function userDataOf(
   args: UserDataArgs,
-  name: string,
+  { name, role }: Pick<NodeFacts, "name" | "role">,
   vip?: VipFacts,
 ): (address: pulumi.Output<string>) => pulumi.Output<string> {
   const { settings, plan, identity, mtu, joinToken, vaultAuthority } = args;
@@ -39,6 +42,7 @@ export function userDataOf(
         renderUserData({
           ...commonFacts(settings, plan, networkMtu, vip),
           name,
+          role,
           address: ownAddress,
           hostKey,
           adminKey: adminKey.publicKey,
@@ -48,7 +52,7 @@ export function userDataOf(
       );
 }
 
-/** Returns the facts of a node except its name, address, keys and token. */
+/** Returns the facts of a node except its name, role, address, keys and token. */
 export function commonFacts(
   settings: Settings,
   plan: ClusterPlan,
@@ -92,6 +96,7 @@ export function templateHash(
     ...facts,
     managers: vip === undefined ? [] : planAddresses(settings.networkCidr, managers).managers,
     name: "",
+    role: vip === undefined ? "worker" : "manager",
     address: "",
     hostKey: none,
     adminKey: "",

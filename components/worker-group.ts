@@ -96,7 +96,10 @@ export class WorkerGroup extends pulumi.ComponentResource {
                 ),
             }
           : {}),
-        userData: userDataOf({ settings, plan, identity, mtu: network.mtu, ...token }, place.name),
+        userData: userDataOf(
+          { settings, plan, identity, mtu: network.mtu, ...token },
+          { name: place.name, role: "worker" },
+        ),
       },
       { parent: this },
     );

@@ -13,6 +13,7 @@ const key = { privateKey: "PRIVATE", publicKey: "ssh-ed25519 HOST" };
 function daemonJson(): string {
   const text = renderUserData({
     name: "c-worker-az1-0",
+    role: "worker",
     address: "10.20.0.20",
     managers: ["10.20.0.10"],
     mtu: 1450,

@@ -4,6 +4,7 @@ import { renderUserData, type NodeFacts } from "../../cloudinit/render";
 
 const facts: NodeFacts = {
   name: "c-worker-az1-0",
+  role: "worker",
   address: "10.20.0.20",
   managers: ["10.20.0.10", "10.20.0.11"],
   mtu: 1450,
@@ -82,8 +83,11 @@ describe("renderUserData", () => {
     });
   });
 
-  it("gives the Docker Engine priority over its containers", () => {
-    expect(file(render(), "/etc/systemd/system/containers.slice")?.content).to.match(/^\[Slice\]\nCPUWeight=20$/m);
+  it("gives the Docker Engine priority over a worker's containers, but not over a manager's", () => {
+    const slices = [render(), render({ role: "manager" })].map(
+      (node) => file(node, "/etc/systemd/system/containers.slice")?.content,
+    );
+    expect(slices).to.deep.equal(["[Slice]\nCPUWeight=20\n", "[Slice]\nCPUWeight=100\n"]);
   });
 
   it("starts Docker only after the metadata guard and without lost devices, and completes a node whose Docker fails at its first start", () => {
