@@ -73,7 +73,5 @@ RUN
     chmod +x "$d/run" "$d/finish"
 done </srv/services.txt
 
-# The kernel weighs sessions: the cloud goes before the servers' emulators (10 and 0, bin/server-priority) and before compilers.
-[ ! -w /proc/self/autogroup ] || echo -10 >/proc/self/autogroup
 touch /run/booted
 exec env -i PATH="$PATH" LC_ALL=C.UTF-8 HOME=/run HOST="$LAB_HOST" IP="$LAB_IP" runsvdir -P /run/sv
