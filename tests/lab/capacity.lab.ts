@@ -70,7 +70,7 @@ describe("capacity on the lab", () => {
       await removeService(stage.access, "burner");
       await followScaleIn(stage, autoscaler, out, before);
     });
-    expect(failures(tally), JSON.stringify(tally.failures)).to.equal(0);
+    expect(failures(tally), tally.report).to.equal(0);
   });
 
   terminal(cluster);

@@ -260,7 +260,7 @@ describe("a cluster on the lab", () => {
         },
         200,
       );
-      expect(failures(tally), JSON.stringify(tally.failures)).to.equal(0);
+      expect(failures(tally), tally.report).to.equal(0);
       const rest = await sendRequests(url, Math.max(1000 - tally.answered, 1));
       expect(rest.failures).to.deep.equal({});
       const after = await serviceVersions();
@@ -294,7 +294,7 @@ describe("a cluster on the lab", () => {
         .to.include("demo_whoami: its new version did not start, so Docker rolled back to the previous one")
         .and.match(/prom\/alertmanager:v0\S* on \S+: failed /);
     });
-    expect(failures(tally), JSON.stringify(tally.failures)).to.equal(0);
+    expect(failures(tally), tally.report).to.equal(0);
     restore();
     await cluster.up();
     await cluster.pulumi("preview", "--expect-no-changes");
@@ -375,7 +375,7 @@ describe("a cluster on the lab", () => {
     const { access, demoUrl: url = "" } = await cluster.outputs();
     await whileOutOfReach(access, "demo_whoami", async (node) => {
       const tally = await underTraffic(url, "a task out of reach", () => sleep(45_000), 200);
-      expect(failures(tally), JSON.stringify(tally.failures)).to.equal(0);
+      expect(failures(tally), tally.report).to.equal(0);
       expect(tally.hosts).not.to.have.property(node);
     });
   });
@@ -402,7 +402,7 @@ describe("a cluster on the lab", () => {
     expect(second, "what a second update says meanwhile").to.match(
       /stack lab: locked by \S+@\S+'s update of \S+ \(process \d+\)\. Try again when that update has finished/,
     );
-    expect(failures(tally), JSON.stringify(tally.failures)).to.equal(0);
+    expect(failures(tally), tally.report).to.equal(0);
     const added = (await cluster.nodes()).filter((node) => nameOf(node) === "lab-worker-az1-1");
     expect(whyNotReady("worker", added)).to.equal(undefined);
     expect(added[0]?.Spec.Labels).to.deep.equal({ az: "az1", group: "az1", ordinal: "1", disk: "ssd" });
@@ -477,7 +477,7 @@ docker service scale --detach demo_whoami=4`,
       const { seconds } = await cluster.up();
       say(`one worker less: ${Math.round(seconds)} s`);
     });
-    expect(failures(tally), JSON.stringify(tally.failures)).to.equal(0);
+    expect(failures(tally), tally.report).to.equal(0);
     await expectNothingTwice();
     const left = await cluster.nodes();
     expect(left.map(nameOf)).to.have.members(Object.keys(nodes));

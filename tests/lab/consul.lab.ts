@@ -51,7 +51,7 @@ describe("Consul on the lab", () => {
       const { seconds } = await cluster.up();
       say(`Consul is turned on: up: ${Math.round(seconds)} s`);
     });
-    expect(failures(tally)).to.equal(0);
+    expect(failures(tally), tally.report).to.equal(0);
     expect(await consulVoters(await cluster.outputs())).to.deep.equal([...managers]);
     await cluster.pulumi("preview", "--expect-no-changes");
   });
@@ -162,7 +162,7 @@ describe("Consul on the lab", () => {
     const tally = await underTraffic(demoUrl, "the end of Consul", async () => {
       await cluster.up();
     });
-    expect(failures(tally)).to.equal(0);
+    expect(failures(tally), tally.report).to.equal(0);
     expect(await resolveService(access, "demo-whoami")).to.deep.equal([]);
     expect(await onManager(access, "docker volume ls --quiet")).to.include("consul_data");
   });

@@ -34,7 +34,7 @@ export function httpsOnCluster(cluster: LabStack): void {
         const { seconds } = await cluster.up();
         say(`a certificate is set: up: ${Math.round(seconds)} s`);
       });
-      expect(failures(tally), JSON.stringify(tally.failures)).to.equal(0);
+      expect(failures(tally), tally.report).to.equal(0);
       let containers: readonly string[] = [];
       await secondsUntil("the certificate on every manager", 5, async () => {
         containers = await shown(authority).catch(() => []);
@@ -82,7 +82,7 @@ export function issuedOnCluster(cluster: LabStack): void {
         await swarmctl(cluster, "certs", "renew", name, "--stack=lab");
         await newSerial(first);
       });
-      expect(failures(tally), JSON.stringify(tally.failures)).to.equal(0);
+      expect(failures(tally), tally.report).to.equal(0);
       expect(await refusal(swarmctl(cluster, "certs", "renew", elsewhere, "--stack=lab"))).to.include(`${elsewhere}: `);
       const { orders } = authority;
       const { stdout } = await swarmctl(cluster, "certs", "ls", "--stack=lab");

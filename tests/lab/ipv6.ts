@@ -97,7 +97,7 @@ export function ipv6OnCluster(cluster: LabStack): void {
       undo();
       await cluster.up();
     });
-    expect(failures(tally), JSON.stringify(tally.failures)).to.be.at.most(4);
+    expect(failures(tally), tally.report).to.be.at.most(4);
     expect((await cluster.outputs()).staleNodes).to.equal(0);
     // the router announces itself to running nodes within a minute or two
     await secondsUntil("an answer by IPv6", 5, async () => (await sendRequests(await url(), 1)).answered === 1);

@@ -55,7 +55,7 @@ describe("the keys of a running cluster", () => {
       const { seconds } = await swarmctl(cluster, "keys", "rotate", key, "--stack=lab");
       say(`${key} is rotated after ${Math.round(seconds)} s`);
     });
-    expect(failures(tally)).to.equal(0);
+    expect(failures(tally), tally.report).to.equal(0);
     outputs = await cluster.outputs();
   };
   /** Every node answers a login with the keys in the outputs. */

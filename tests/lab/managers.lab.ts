@@ -46,7 +46,7 @@ describe("edits of the managers and zones of a running cluster", () => {
       const { seconds } = await update();
       say(`${what}: up: ${Math.round(seconds)} s`);
     });
-    expect(failures(tally), JSON.stringify(tally.failures)).to.be.at.most(maxFailures);
+    expect(failures(tally), tally.report).to.be.at.most(maxFailures);
   };
 
   startOnNewCloud();

@@ -49,7 +49,7 @@ describe("Upgrades in place on the lab", () => {
       say(`patch: ${Math.round(seconds)} s, ${patched.length} nodes or more rebooted`);
     });
     // the ingress address leaves its holder and comes back; each move can end a request that is on its way
-    expect(failures(tally), JSON.stringify(tally.failures)).to.be.at.most(2);
+    expect(failures(tally), tally.report).to.be.at.most(2);
     const after = await boots();
     for (const name of patched) expect(after.get(name), name).not.to.equal(before.get(name));
     for (const { Spec } of await cluster.nodes())

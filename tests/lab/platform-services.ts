@@ -22,7 +22,7 @@ export function platformServices(cluster: LabStack): void {
         say(`Consul and Vault are turned on: up: ${Math.round(seconds)} s`);
       });
     });
-    expect(failures(tally), JSON.stringify(tally.failures)).to.equal(0);
+    expect(failures(tally), tally.report).to.equal(0);
 
     const outputs = await cluster.outputs();
     expect(await consulVoters(outputs)).to.deep.equal(outputs.access.managers.map(({ name }) => name).sort());

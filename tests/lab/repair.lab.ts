@@ -41,7 +41,7 @@ describe("repairs on the lab", () => {
       await autoscaler.whileItRuns(stage.waitForNodesInGroups(before, 60));
     });
     say(`repair: complete after ${((Date.now() - begun) / 1000).toFixed(0)} s`);
-    expect(failures(tally), JSON.stringify(tally.failures)).to.equal(0);
+    expect(failures(tally), tally.report).to.equal(0);
     await stage.waitUntilUnlocked();
     expect((await servers()).map((server) => server.name)).not.to.include(name);
     expect((await swarmctl(cluster, ...diff)).stdout).to.equal("no differences\n");

@@ -103,7 +103,7 @@ describe("what services need, on the lab", () => {
       say(`port ${port} is open to ${cidr}: up: ${Math.round(seconds)} s`);
     };
     const tally = await underTraffic(demoUrl, "a new port", () => publish("172.24.4.0/24"));
-    expect(failures(tally), JSON.stringify(tally.failures)).to.equal(0);
+    expect(failures(tally), tally.report).to.equal(0);
     await deploy("first");
     await swarmctl(cluster, "stack", "diff", file, "--stack=lab");
     await deploy("second");

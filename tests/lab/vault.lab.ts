@@ -76,7 +76,7 @@ describe("Vault on the lab", () => {
       const { seconds } = await cluster.up();
       say(`Vault and Consul are turned on: up: ${Math.round(seconds)} s`);
     });
-    expect(failures(tally)).to.equal(0);
+    expect(failures(tally), tally.report).to.equal(0);
     outputs = await cluster.outputs();
     expect(outputs.vault?.recoveryKeys).to.have.length(1);
     expect(await areUnsealed(outputs)).to.equal(true);
@@ -242,7 +242,7 @@ docker service create --quiet --name reader --secret key --constraint node.hostn
     expect(outputs.vault).to.deep.equal(before);
     expect(await readPassword(outputs)).to.equal("kept");
     expect(await askConsul(outputs, "kv/kept")).to.include('"Key":"kept"');
-    expect(failures(tally)).to.equal(0);
+    expect(failures(tally), tally.report).to.equal(0);
   });
 
   endWithCluster(cluster);

@@ -1,5 +1,6 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { root, run, say } from "./run";
 import type { Tally } from "./requests";
@@ -26,13 +27,14 @@ export async function sendRequests(url: string, count: number): Promise<Tally> {
  *
  * @param what the name under which it is printed.
  * @param interval milliseconds between two requests.
+ * @returns the tally, and in `report` how many requests failed, why and when.
  */
 export async function underTraffic(
   url: string,
   what: string,
   action: (traffic: Traffic) => Promise<void>,
   interval = 400,
-): Promise<Tally> {
+): Promise<Tally & { readonly report: string }> {
   const [program = "", ...words] = requestCommand(url, "loop", String(interval));
   const child: ChildProcess = spawn(program, words, { cwd: root, stdio: ["pipe", "pipe", "inherit"] });
   const ended = once(child, "close");
@@ -45,6 +47,7 @@ export async function underTraffic(
     else tally = printed;
   });
   const begun = Date.now();
+  const ticks = cpuTicks();
   try {
     await action({ failedAt });
   } finally {
@@ -57,10 +60,23 @@ export async function underTraffic(
   const [firstFailure = 0, lastFailure = 0] = [failedAt[0], failedAt.at(-1)].map(
     (at) => ((at ?? begun) - begun) / 1000,
   );
-  say(
-    `requests during ${what}: ${tally.answered} answered, ${failed} not ${failed === 0 ? "" : `${JSON.stringify(tally.failures)} from ${firstFailure.toFixed(0)} s to ${lastFailure.toFixed(0)} s`}, longest gap ${tally.longestGap.toFixed(1)} s`,
-  );
-  return tally;
+  const span = `from ${firstFailure.toFixed(0)} s to ${lastFailure.toFixed(0)} s of ${tally.seconds.toFixed(0)} s`;
+  const details = `${JSON.stringify(tally.failures)} ${span}, ${stolenSince(ticks)} % of the CPU time stolen`;
+  const report = `${tally.answered} answered, ${failed} not${failed === 0 ? "" : `: ${details}`}`;
+  say(`requests during ${what}: ${report}, longest gap ${tally.longestGap.toFixed(1)} s`);
+  return { ...tally, report };
+}
+
+/** This machine's CPU time since its boot: all of it, and what its hypervisor gave to others (proc_stat(5)). */
+function cpuTicks(): { all: number; stolen: number } {
+  const ticks = readFileSync("/proc/stat", "utf8").split(/\s+/).slice(1, 9).map(Number);
+  return { all: ticks.reduce((sum, part) => sum + part, 0), stolen: ticks[7] ?? 0 };
+}
+
+/** Percentage of the CPU time that the hypervisor took. Emulated servers lose requests if it is high. */
+function stolenSince(before: ReturnType<typeof cpuTicks>): number {
+  const now = cpuTicks();
+  return Math.round((100 * (now.stolen - before.stolen)) / (now.all - before.all));
 }
 
 export function failures({ failures: reasons }: Tally): number {
