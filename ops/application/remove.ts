@@ -1,7 +1,7 @@
 import { stackLabel } from "../../settings/names";
 import type { ClusterAccess, ClusterOutputs } from "../../settings/outputs";
 import type { DockerNode } from "../connection/docker";
-import { withManagers } from "../connection/managers";
+import { withManager, withManagers } from "../connection/managers";
 import { onNode } from "../connection/on-node";
 import { Semaphore } from "../connection/semaphore";
 import { messageOf } from "../errors";
@@ -27,6 +27,12 @@ export async function removeApplication(access: ClusterAccess, name: string, dea
       },
     ),
   );
+}
+
+/** Returns the sorted names of a stack's services. It waits for a manager as long as the removal does. */
+export async function listServiceNames(access: ClusterAccess, stack: string): Promise<readonly string[]> {
+  const services = await withManager(access, (manager) => listStackServices(manager, stack));
+  return services.map(({ Spec }) => Spec.Name).sort();
 }
 
 /** What the swarm has of a stack, e.g. "2 networks". */

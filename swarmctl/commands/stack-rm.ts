@@ -3,7 +3,7 @@ import type { NodeVolumes } from "../../ops/application/remove";
 import { OperationError } from "../../ops/errors";
 import { clusterOutputs } from "../cluster-outputs";
 import { checkStackName, refuseOwnStack } from "../docker-stack";
-import { loadListStacks, loadRemoveApplication } from "../deferred-imports";
+import { loadRemoveApplication } from "../deferred-imports";
 import { examples, projectOption, stackOption } from "../options";
 import type { Terminal } from "../terminal";
 
@@ -31,11 +31,10 @@ export function addStackRm(parent: Command, terminal: Terminal): void {
       const outputs = await clusterOutputs(terminal.cluster(selection), terminal.environment);
       refuseOwnStack(outputs, checkStackName(name));
       const remove = loadRemoveApplication();
-      const [stacks, volumes] = await Promise.all([
-        loadListStacks().listStacks(outputs.access, []),
+      const [services, volumes] = await Promise.all([
+        remove.listServiceNames(outputs.access, name),
         remove.listStackVolumes(outputs, name),
       ]);
-      const services = stacks.find((stack) => stack.name === name)?.services.map((service) => service.name) ?? [];
       terminal.say(`${name}: this removes ${services.join(", ") || "what is left of the stack"}.`);
       for (const { node, volumes: found, fault } of volumes)
         terminal.say(

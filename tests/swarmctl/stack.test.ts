@@ -4,6 +4,7 @@ import { expect } from "chai";
 import { parse } from "yaml";
 import { FakeManager, outputsOf, swarmNode, type FakeService } from "../support/swarm";
 import { TestProject, type Result } from "../support/swarmctl";
+import { until } from "../support/until";
 
 const cluster = "prod-swarm-alpha";
 
@@ -257,6 +258,17 @@ volumes: {a: ${volume("addr=10.20.0.250,nfsvers=4.2")}, b: ${volume("soft")}, c:
         'the volume b names no NFS server; add addr=ADDRESS to its option "o". Nothing was deployed; see docs/storage.md.\n',
     ]);
     expect(manager.changes.filter((change) => !change.includes("/dev/tcp/"))).to.deep.equal([]);
+  });
+
+  it("waits for a manager before it removes an application", async () => {
+    const before = manager.connections;
+    manager.dockerRuns = false;
+    const asking = run(["rm", "voting"]);
+    // two requests run at the same time, so the third connection is a second attempt
+    await until("a second attempt", () => manager.connections > before + 2).finally(() => {
+      manager.dockerRuns = true;
+    });
+    expect((await asking).stderr).to.include("voting: this removes voting_redis, voting_vote.\n");
   });
 
   it("removes an application only after a confirmation, and names the volumes that stay", async () => {
