@@ -518,7 +518,7 @@ docker service scale --detach demo_whoami=4`,
 
   if (isSoak) managerFaults(cluster, vip);
 
-  it("loses with a zone only what is in it, and gets it back", async () => {
+  it(`loses with a zone only what is in it${isSoak ? ", and gets it back" : ""}`, async () => {
     const { access, demoUrl: url = "" } = await cluster.outputs();
     // its manager has founded the swarm, and has the highest priority for the ingress address
     const zone = "az1";
@@ -552,6 +552,8 @@ docker service scale --detach demo_whoami=4`,
       );
       await withManagers(others, (managers) => managers.use(writeToSwarm));
       await lab("zone", "up", zone);
+      // on two slow cores, its nodes need up to 12 minutes to boot
+      if (!isSoak) return;
       const back = await secondsUntilSwarm(
         others,
         `${zone}'s nodes to be back`,
