@@ -95,9 +95,9 @@ export function userDataFor(
       ? undefined
       : { address: plan.addresses.vip, prefix: plan.addresses.prefix, priority: manager.priority };
   return renderUserData({
-    role: "worker",
     ...commonFacts(settings, plan, mtu, vip),
     name: place.name,
+    role: place.role,
     address,
     hostKey: deriveSshKeyPair(seed, `host:${place.name}`),
     adminKey: deriveSshKeyPair(seed, "admin").publicKey,

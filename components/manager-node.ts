@@ -48,7 +48,7 @@ export function createManagerNode(
       holdsToken: false,
       userData: userDataOf(
         { settings, plan, identity, mtu: network.mtu },
-        { name: planned.place.name, role: "manager" },
+        planned.place,
         isAdded(args, planned) ? undefined : vip,
       ),
     },

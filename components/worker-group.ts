@@ -96,10 +96,7 @@ export class WorkerGroup extends pulumi.ComponentResource {
                 ),
             }
           : {}),
-        userData: userDataOf(
-          { settings, plan, identity, mtu: network.mtu, ...token },
-          { name: place.name, role: "worker" },
-        ),
+        userData: userDataOf({ settings, plan, identity, mtu: network.mtu, ...token }, place),
       },
       { parent: this },
     );

@@ -504,7 +504,7 @@ docker service scale --detach demo_whoami=4`,
       expect(stdout, check).to.match(new RegExp(`^ok +${check} `, "m"));
   });
 
-  // after the doctor: on two slow cores three managers answer late, and it rightly reports that
+  // This runs after the doctor. On two slow cores, three managers answer too late for its checks.
   if (!isSoak)
     it("grows from one manager to three, one in each zone", async () => {
       cluster.editConfig((config) => {

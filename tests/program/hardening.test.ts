@@ -62,9 +62,16 @@ describe("the program with hardening", () => {
       "command:local:Command test-traefik-deploy",
       "command:local:Command test-demo-deploy",
     ]);
-    const [server = expect.fail("no server")] = hardened.recorder.ofType("openstack:compute/instance:Instance");
-    expect(writtenFile(server.inputs, "/etc/systemd/system/containers.slice")?.content).to.match(
-      /^\[Slice\]\nCPUWeight=\d+\nTasksMax=16384\n$/,
-    );
+    for (const [role, weight] of [
+      ["manager", 100],
+      ["worker", 20],
+    ] as const) {
+      const server = hardened.recorder
+        .ofType("openstack:compute/instance:Instance")
+        .find(({ name }) => name.includes(role));
+      expect(
+        writtenFile(server?.inputs ?? expect.fail(`no ${role}`), "/etc/systemd/system/containers.slice")?.content,
+      ).to.equal(`[Slice]\nCPUWeight=${weight}\nTasksMax=16384\n`);
+    }
   });
 });
