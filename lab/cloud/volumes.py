@@ -1,4 +1,6 @@
-"""Cinder's user and its entry in the catalogue; then waits until a volume can be created. Reads SERVICE_PASS. Safe to repeat."""
+"""Creates Cinder's user and its entry in the catalogue, waits until a volume can be created, and adds the volume type "encrypted".
+
+Reads SERVICE_PASS. Safe to repeat."""
 import os
 import sys
 import time
@@ -20,9 +22,23 @@ def register(keystone):
         keystone.create_endpoint(service_id=entry.id, interface=interface, url=URL, region_id=os.environ["REGION"])
 
 
+def ask(cloud, method, path, **options):
+    return cloud.session.request(path, method, endpoint_filter={"service_type": "volumev3"}, **options)
+
+
+def add_encrypted_type(cloud):
+    """Nova formats such a volume with LUKS when it first attaches it, and QEMU encrypts."""
+    found = [one for one in ask(cloud, "GET", "/types").json()["volume_types"] if one["name"] == "encrypted"]
+    kind = found[0] if found else ask(cloud, "POST", "/types", json={"volume_type": {"name": "encrypted"}}).json()["volume_type"]
+    path = f"/types/{kind['id']}/encryption"
+    if not ask(cloud, "GET", path).json():
+        luks = {"provider": "luks", "cipher": "aes-xts-plain64", "key_size": 256, "control_location": "front-end"}
+        ask(cloud, "POST", path, json={"encryption": luks})
+
+
 def has_room(cloud):
     """The scheduler knows a backend only after that has reported its size."""
-    answer = cloud.session.get("/scheduler-stats/get_pools", endpoint_filter={"service_type": "volumev3"}, raise_exc=False)
+    answer = ask(cloud, "GET", "/scheduler-stats/get_pools", raise_exc=False)
     return answer.ok and bool(answer.json()["pools"])
 
 
@@ -34,6 +50,7 @@ def main():
         if time.monotonic() > end:
             sys.exit(f"timed out after {DEADLINE} s: Cinder's scheduler has no backend for volumes")
         time.sleep(0.5)
+    add_encrypted_type(cloud)
 
 
 main()

@@ -4,7 +4,7 @@
 # Not in lab.env, because an edit of that file makes the kept databases worthless.
 : "${LAB_VOLUMES:=auto}"
 VOLUMES=$LAB_SHARED/nova/cinder:        # the volumes' files; all hosts share this folder
-VOLUME_PACKAGES=(python3-cinder cinder-common)
+VOLUME_PACKAGES=(python3-cinder cinder-common cryptsetup-bin)
 
 has_volumes() { [ "$LAB_VOLUMES" = yes ] || [ -d "$VOLUMES" ]; }
 

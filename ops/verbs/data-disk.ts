@@ -42,10 +42,12 @@ export async function mountDataDisk(
  */
 export const mountScript = `set -eu
 volume=$1 gigabytes=$2 path=${dataPath}
+# the header of an encrypted volume takes up to 16 MiB of it (LUKS2)
+least=$(((gigabytes << 30) - (16 << 20)))
 # Nova gives a disk the id of its volume as serial number, of which virtio shows 20 characters.
 look() {
   device=$(find /dev/disk/by-id -name "*$(printf %.20s "$volume")*" ! -name '*-part*' 2>/dev/null | sort | head -n 1)
-  [ -n "$device" ] && size=$(blockdev --getsize64 "$device") && [ "$size" -ge $((gigabytes << 30)) ]
+  [ -n "$device" ] && size=$(blockdev --getsize64 "$device") && [ "$size" -ge $least ]
 }
 seconds=0
 until look; do

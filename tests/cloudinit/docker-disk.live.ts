@@ -73,6 +73,14 @@ ls /var/lib/docker`);
     ]);
   });
 
+  it("accepts an encrypted disk, which lacks the size of its header", async () => {
+    const output = await onServer(`truncate -s -16M docker
+losetup --set-capacity $docker
+sh docker-disk 1
+test "$(findmnt -no SOURCE /var/lib/docker)" = $docker || echo "another disk"`);
+    expect(output).to.equal("");
+  });
+
   it("keeps Docker from starting if there is no such disk", async () => {
     const output = await onServer(`sh docker-disk 2 || echo "code $?"
 mkfs.ext4 -q $docker

@@ -2,14 +2,15 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { quote } from "../../ops/connection/quote";
+import { findDisk } from "../../ops/openstack/disk-snapshots";
 import { listDiskSnapshots } from "../../ops/recovery/data-disks";
 import { configureBackup } from "./support/backup";
 import { secondsUntil } from "./support/faults";
-import { cloud, machineAddress } from "./support/lab";
+import { cloud, machineAddress, volumeFile } from "./support/lab";
 import { withNfsShare } from "./support/nfs";
 import { onManager, onWorker } from "./support/on-manager";
 import { powerOn } from "./support/power";
-import { logFolder, refusal, root, say } from "./support/run";
+import { logFolder, refusal, root, run, say } from "./support/run";
 import { labConfiguration, LabStack } from "./support/stack";
 import { buildStockImages, endWithCluster, startOnNewCloud, reportFailures } from "./support/suite";
 import { swarmctl } from "./support/swarmctl";
@@ -21,6 +22,8 @@ const cluster = new LabStack("lab", {
   "swarm:workerGroups": { db, az2: { min: 1, max: 1 } },
 });
 const worker = "lab-worker-db-0";
+/** The lab's volume type with LUKS. The root disk in the last step has the default type. */
+const type = "encrypted";
 
 /** A service like a database: it appends to its file, and continues after what it finds there. */
 const writer =
@@ -56,13 +59,22 @@ describe("data disks on the lab", () => {
 
   it("come to a worker that runs", async () => {
     await cluster.up();
-    configure({ ...db, dataDisk: { gigabytes: 1 } });
+    configure({ ...db, dataDisk: { gigabytes: 1, type } });
     const { seconds } = await cluster.up();
     say(`a data disk for a worker that runs: up: ${Math.round(seconds)} s`);
     expect((await cluster.outputs()).staleNodes).to.equal(0);
     await onManager((await cluster.outputs()).access, writer);
     await secondsUntil("rows", 10, async () => (await rows()) > 0);
     await cluster.pulumi("preview", "--expect-no-changes");
+  });
+
+  it("are encrypted in the cloud's storage", async () => {
+    const text = "a text that only the worker can read";
+    await onDisk(`echo ${quote(text)} >/srv/data/text; sync`);
+    const file = volumeFile((await findDisk(await cloud(), worker)).volume);
+    await run(["cryptsetup", "isLuks", file], { deadlineMinutes: 1 });
+    const count = ["sh", "-c", 'grep --count --text --fixed-strings "$0" "$1" || true', text, file];
+    expect((await run(count, { deadlineMinutes: 5 })).stdout).to.equal("0\n");
   });
 
   it("hold the database of examples/postgres", async () => {
@@ -99,10 +111,10 @@ volumes:
 
   it("grow while they are in use", async () => {
     const before = await gigabytes();
-    configure({ ...db, dataDisk: { gigabytes: 2 } });
+    configure({ ...db, dataDisk: { gigabytes: 2, type } });
     // for the servers that the next steps create
     cluster.editConfig((config) => {
-      config["swarm:dockerDisk"] = { gigabytes: 5 };
+      config["swarm:dockerDisk"] = { gigabytes: 5, type };
     });
     await cluster.up();
     expect(await gigabytes()).to.be.greaterThan(before * 1.8);
@@ -133,7 +145,7 @@ volumes:
 
   it("are restored from a snapshot, and the services continue", async () => {
     await configureBackup(cluster);
-    configure({ ...db, dataDisk: { gigabytes: 2, snapshotDays: 7 } });
+    configure({ ...db, dataDisk: { gigabytes: 2, type, snapshotDays: 7 } });
     await cluster.up();
     const outputs = await cluster.outputs();
     await swarmctl(cluster, "backup", "run", "--stack=lab");
@@ -157,7 +169,7 @@ volumes:
   });
 
   it("hold the system and Docker's files of a new server, if the settings say so", async () => {
-    configure({ ...db, dataDisk: { gigabytes: 2 } });
+    configure({ ...db, dataDisk: { gigabytes: 2, type } });
     cluster.editConfig((config) => {
       config["swarm:rootDisk"] = { gigabytes: 4 };
     });

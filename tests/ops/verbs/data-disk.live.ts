@@ -74,6 +74,14 @@ ls units`);
     expect(output).to.equal("rows\n2\nunmounted\n");
   });
 
+  it("accept an encrypted disk, which lacks the size of its header", async () => {
+    const output = await onNode(`truncate -s -16M disk
+losetup --set-capacity "$device"
+timeout 20 sh mount.sh ${id} 1
+findmnt -no FSTYPE /srv/data`);
+    expect(output).to.equal("ext4\n");
+  });
+
   it("neither mount nor format a disk with a part of a snapshot, also on a new server", async () => {
     const output = await onNode(`mkdir files
 echo restored >files/table
