@@ -11,6 +11,7 @@ import { Background, freePort, isListening, runTool } from "./tools";
 import { until } from "./until";
 
 const password = "admin-password";
+const inAdminProject = { project_name: "admin", user_domain_id: "default", project_domain_id: "default" };
 
 /** Debian's Keystone, with its database in a file, and TLS. Subclasses add a service. */
 export class TestKeystone {
@@ -24,11 +25,13 @@ export class TestKeystone {
   async start(): Promise<void> {
     const port = await freePort();
     this.url = `https://127.0.0.1:${port}`;
-    this.environment = this.withLogin("admin", { username: "admin", password, project_name: "admin" });
+    this.environment = this.withLogin("admin", { username: "admin", password, ...inAdminProject });
     mkdirSync(join(this.folder, "fernet"));
     const configuration = this.write(
       "keystone.conf",
-      `[database]
+      `[DEFAULT]
+public_endpoint = ${this.url}
+[database]
 connection = sqlite:///${this.folder}/keystone.sqlite
 [fernet_tokens]
 key_repository = ${this.folder}/fernet
@@ -59,7 +62,7 @@ key_repository = ${this.folder}/fernet
     for (const role of ["member", "creator"])
       for (const { id } of await cloud.list("identity", `/roles?name=${role}`, "roles", item))
         await cloud.put("identity", `/projects/${cloud.projectId}/users/${user.id}/roles/${id}`, undefined);
-    return this.withLogin(name, { username: name, password, project_name: "admin" });
+    return this.withLogin(name, { username: name, password, ...inAdminProject });
   }
 
   async remove(): Promise<void> {
