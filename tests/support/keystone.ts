@@ -40,7 +40,9 @@ key_repository = ${this.folder}/fernet
 `,
     );
     const manage = `keystone-manage --config-file ${configuration}`;
-    const script = `${manage} db_sync
+    // Keystone leaves some queries open; without a write-ahead log, they block its own writes
+    const script = `/usr/bin/python3 -c 'import sqlite3; sqlite3.connect("${this.folder}/keystone.sqlite").execute("pragma journal_mode=wal")'
+      ${manage} db_sync
       ${manage} fernet_setup --keystone-user $(id -un) --keystone-group $(id -gn)
       ${manage} bootstrap --bootstrap-password ${password} --bootstrap-region-id r --bootstrap-public-url ${this.url}`;
     const { status, output } = await runTool("sh", ["-ec", script]);
