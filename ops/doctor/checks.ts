@@ -16,13 +16,7 @@ export const checks: readonly Check[] = [
     runbook: "A manager dies",
     needs: ["logins"],
     evaluate: ({ logins }) =>
-      logins.map(({ name, fault }) =>
-        observation(
-          fault === undefined ? name : `${name}: ${fault}`,
-          fault === undefined,
-          `openstack server show ${name}`,
-        ),
-      ),
+      logins.map(({ name, fault }) => observation(fault ?? name, fault === undefined, `openstack server show ${name}`)),
   }),
   answerCheck(
     "swarm",

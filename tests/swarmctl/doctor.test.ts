@@ -185,6 +185,8 @@ describe("swarmctl doctor", () => {
     const diagnosis = JSON.parse(stdout) as Diagnosis;
     expect(statusOf(diagnosis, "fault")).to.deep.equal(["managers", "swarm", "cloud", "monitoring"]);
     expect(statusOf(diagnosis, "ok")).to.deep.equal(["stale-nodes", "ingress-outside"]);
+    const [first = ""] = diagnosis.checks.find(({ name }) => name === "managers")?.saw ?? [];
+    expect(first.match(/-manager-/g), first).to.have.length(1);
     expect(diagnosis.checks.find(({ name }) => name === "cloud")?.saw[0]).to.match(/^OS_CLOUD: not set/);
     expect(code).to.equal(3);
   });
