@@ -27,7 +27,7 @@ def ask(cloud, method, path, **options):
 
 
 def add_encrypted_type(cloud):
-    """Nova formats such a volume with LUKS when it first attaches it, and QEMU encrypts."""
+    """Nova formats such a volume with LUKS when it first attaches it. QEMU encrypts the data."""
     found = [one for one in ask(cloud, "GET", "/types").json()["volume_types"] if one["name"] == "encrypted"]
     kind = found[0] if found else ask(cloud, "POST", "/types", json={"volume_type": {"name": "encrypted"}}).json()["volume_type"]
     path = f"/types/{kind['id']}/encryption"

@@ -16,7 +16,14 @@ export const checks: readonly Check[] = [
     runbook: "A manager dies",
     needs: ["logins"],
     evaluate: ({ logins }) =>
-      logins.map(({ name, fault }) => observation(fault ?? name, fault === undefined, `openstack server show ${name}`)),
+      logins.map(({ name, fault }) =>
+        observation(
+          // most errors of SSH and Docker contain the name
+          fault === undefined || fault.includes(name) ? (fault ?? name) : `${name}: ${fault}`,
+          fault === undefined,
+          `openstack server show ${name}`,
+        ),
+      ),
   }),
   answerCheck(
     "swarm",

@@ -24,7 +24,7 @@ export type PartName = keyof Parts;
 
 export interface Login {
   readonly name: string;
-  /** Why the manager cannot be used, with its name. Absent if it can. */
+  /** Why the manager cannot be used. Absent if it can. */
   readonly fault?: string;
 }
 

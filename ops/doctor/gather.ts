@@ -91,7 +91,7 @@ async function open(access: ClusterAccess, manager: ClusterAccess["managers"][nu
   const { name } = manager;
   try {
     const ssh = await logIn(access, manager, connectSeconds);
-    return await inTime(`Docker on ${name}`, connectSeconds, DockerNode.open(ssh)).then(
+    return await inTime("Docker", connectSeconds, DockerNode.open(ssh)).then(
       (docker) => ({ name, ssh, docker }),
       (error: unknown) => ({ name, ssh, fault: messageOf(error) }),
     );

@@ -42,7 +42,7 @@ export async function mountDataDisk(
  */
 export const mountScript = `set -eu
 volume=$1 gigabytes=$2 path=${dataPath}
-# the header of an encrypted volume takes up to 16 MiB of it (LUKS2)
+# an encrypted disk is smaller than its volume: the header of LUKS2 has 16 MiB
 least=$(((gigabytes << 30) - (16 << 20)))
 # Nova gives a disk the id of its volume as serial number, of which virtio shows 20 characters.
 look() {

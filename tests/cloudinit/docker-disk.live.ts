@@ -73,7 +73,7 @@ ls /var/lib/docker`);
     ]);
   });
 
-  it("accepts an encrypted disk, which lacks the size of its header", async () => {
+  it("accepts an encrypted disk, which is smaller by the size of its header", async () => {
     const output = await onServer(`truncate -s -16M docker
 losetup --set-capacity $docker
 sh docker-disk 1

@@ -5,17 +5,17 @@ import { quote } from "../../ops/connection/quote";
 import { findDisk } from "../../ops/openstack/disk-snapshots";
 import { listDiskSnapshots } from "../../ops/recovery/data-disks";
 import { configureBackup } from "./support/backup";
-import { secondsUntil } from "./support/faults";
-import { cloud, machineAddress, volumeFile } from "./support/lab";
+import { listNotReady, secondsUntil, secondsUntilSwarm } from "./support/faults";
+import { cloud, lab, machineAddress, volumeFile } from "./support/lab";
 import { withNfsShare } from "./support/nfs";
 import { onManager, onWorker } from "./support/on-manager";
-import { powerOn } from "./support/power";
+import { powerOn, signalServers } from "./support/power";
 import { logFolder, refusal, root, run, say } from "./support/run";
 import { labConfiguration, LabStack } from "./support/stack";
 import { buildStockImages, endWithCluster, startOnNewCloud, reportFailures } from "./support/suite";
 import { swarmctl } from "./support/swarmctl";
 
-const db = { zone: "az1", min: 1, max: 1 };
+const db = { zone: "az3", min: 1, max: 1 };
 const cluster = new LabStack("lab", {
   ...labConfiguration(),
   "swarm:managers": 1,
@@ -50,6 +50,18 @@ describe("data disks on the lab", () => {
   const expectOrders = async (): Promise<void> => {
     await secondsUntil("PostgreSQL to answer", 15, async () => (await sql("select 1")) === "1");
     expect(await sql("select count(*), sum(id) from orders")).to.equal("1000|500500");
+  };
+  /** Waits until the swarm has lost the worker, and has found no other node for the database. */
+  const untilDatabaseWaits = async (): Promise<void> => {
+    const { access } = await cluster.outputs();
+    const state =
+      "docker service ps --filter desired-state=running --format '{{.CurrentState}} {{.Error}}' postgres_db";
+    await secondsUntilSwarm(access, "the worker to be down", 10, async (manager) =>
+      (await listNotReady(manager)).includes(worker),
+    );
+    await secondsUntil("the database to wait for a node", 5, async () =>
+      /^Pending .*no suitable node.*\n$/.test(await onManager(access, state)),
+    );
   };
   const configure = (group: object): void => {
     cluster.editConfig((config) => {
@@ -141,6 +153,23 @@ volumes:
       (await onDisk("cat /proc/sys/kernel/random/boot_id")) !== boot && (await rows()) > before;
     await secondsUntil("more rows", 20, isBack);
     await expectOrders();
+  });
+
+  it("get no second writer while their zone is lost, and have their data when it is back", async () => {
+    await lab("zone", "down", db.zone);
+    await untilDatabaseWaits();
+    await lab("zone", "up", db.zone);
+    await expectOrders();
+  });
+
+  it("keep their data when a worker that has lost its power is replaced", async () => {
+    await sql("create table last_words as select 'committed' as text");
+    await signalServers([worker], "SIGKILL");
+    await untilDatabaseWaits();
+    const { seconds } = await swarmctl(cluster, "node", "replace", worker);
+    say(`a dead worker with a data disk is replaced: ${Math.round(seconds)} s`);
+    await expectOrders();
+    expect(await sql("select text from last_words")).to.equal("committed");
   });
 
   it("are restored from a snapshot, and the services continue", async () => {

@@ -39,6 +39,7 @@ describe("DNS records, with the real provider and Designate", () => {
 
   it("are created, and the next preview has no change", async () => {
     await up({ ipv4: "192.0.2.10", ipv6: "2001:db8::10" });
+    // Designate's own server only hands out its zones, and does not expand wildcards
     for (const name of [zone, `www.${zone}`, `*.apps.${zone}`]) {
       expect(await resolver.resolve4(name), name).to.deep.equal(["192.0.2.10"]);
       expect(await resolver.resolve6(name), name).to.deep.equal(["2001:db8::10"]);

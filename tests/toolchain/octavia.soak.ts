@@ -9,6 +9,7 @@ const postgres = { port: 5432, cidrs: ["198.51.100.0/24", "2001:db8:1::/48"] };
 const syslog = { port: 514, protocol: "udp", cidrs: ["203.0.113.0/24"] };
 
 const listener = z.object({ protocol: z.string(), protocol_port: z.int(), allowed_cidrs: z.array(z.string()) });
+const member = z.object({ address: z.string(), protocol_port: z.int(), monitor_port: z.int() });
 const withStatus = z.object({ provisioning_status: z.string() });
 
 describe("the load balancers, with the real provider and Octavia", () => {
@@ -65,6 +66,15 @@ createIpv6LoadBalancer("ingress", "${subnets.ipv6}", ${args});`);
   it("follow an edit of the ports and their networks", async () => {
     await up({ postgres: { ...postgres, cidrs: ["203.0.113.7/32"] } });
     expect(await openings()).to.have.members([...web, "TCP 5432 203.0.113.7/32"]);
+  });
+
+  it("forward to each manager", async () => {
+    const session = await OpenStack.open(cloud.environment);
+    const pools = await list("pools", z.object({ id: z.string(), name: z.string() }));
+    const path = `/v2/lbaas/pools/${pools.find(({ name }) => name === "test-tcp-5432")?.id ?? ""}/members`;
+    expect(await session.list("load-balancer", path, "members", member)).to.have.deep.members(
+      ["10.0.0.11", "10.0.0.12"].map((address) => ({ address, protocol_port: 5432, monitor_port: 80 })),
+    );
   });
 
   it("are deleted with the cluster", async () => {

@@ -77,7 +77,7 @@ const { autoscale } = goodSettings({ autoscale: { maxNodes: 9 } });
 const rows: readonly (readonly [check: string, facts: Partial<Facts>, saw: string, mend: string | Remedy])[] = [
   [
     "managers",
-    { logins: [{ name: first, fault: `${first}: no SSH connection` }, { name: second }] },
+    { logins: [{ name: first, fault: "no SSH connection" }, { name: second }] },
     `${first}: no SSH connection`,
     `openstack server show ${first}`,
   ],

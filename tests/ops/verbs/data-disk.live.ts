@@ -74,7 +74,7 @@ ls units`);
     expect(output).to.equal("rows\n2\nunmounted\n");
   });
 
-  it("accept an encrypted disk, which lacks the size of its header", async () => {
+  it("accept an encrypted disk, which is smaller by the size of its header", async () => {
     const output = await onNode(`truncate -s -16M disk
 losetup --set-capacity "$device"
 timeout 20 sh mount.sh ${id} 1
