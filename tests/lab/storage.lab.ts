@@ -6,12 +6,12 @@ import { findDisk } from "../../ops/openstack/disk-snapshots";
 import { listDiskSnapshots } from "../../ops/recovery/data-disks";
 import { configureBackup } from "./support/backup";
 import { listNotReady, secondsUntil, secondsUntilSwarm } from "./support/faults";
-import { cloud, lab, machineAddress, volumeFile } from "./support/lab";
+import { cloud, lab, machineAddress } from "./support/lab";
 import { withNfsShare } from "./support/nfs";
 import { onManager, onWorker } from "./support/on-manager";
 import { powerOn, signalServers } from "./support/power";
 import { logFolder, refusal, root, run, say } from "./support/run";
-import { labConfiguration, LabStack } from "./support/stack";
+import { labConfiguration, LabStack, labState } from "./support/stack";
 import { buildStockImages, endWithCluster, startOnNewCloud, reportFailures } from "./support/suite";
 import { swarmctl } from "./support/swarmctl";
 
@@ -24,6 +24,9 @@ const cluster = new LabStack("lab", {
 const worker = "lab-worker-db-0";
 /** The lab's volume type with LUKS. The root disk in the last step has the default type. */
 const type = "encrypted";
+
+/** The file that stores a volume (lab/host/volumes/shared_files.py). */
+const volumeFile = (id: string): string => join(labState, "shared/nova/cinder:/volumes", `volume-${id}`);
 
 /** A service like a database: it appends to its file, and continues after what it finds there. */
 const writer =

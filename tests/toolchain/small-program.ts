@@ -5,7 +5,7 @@ import { Workspace } from "./workspace";
 
 /** A Pulumi project with one part of the program, for a cloud that has only the services that this part needs. */
 export class SmallProgram extends Workspace {
-  /** @param more environment variables for Pulumi. */
+  /** @param environment more variables for Pulumi. */
   constructor(private readonly environment: NodeJS.ProcessEnv = {}) {
     super(environment);
   }

@@ -7,11 +7,6 @@ import { run, type RunResult } from "./run";
 /** Folder with the state of the running lab. */
 const labRun = process.env["LAB_RUN"] ?? "/run/swarm-lab";
 
-/** The file that stores a volume (lab/host/volumes/shared_files.py). */
-export function volumeFile(id: string): string {
-  return join(process.env["LAB_STATE"] ?? "/var/lib/swarm-lab", "shared/nova/cinder:/volumes", `volume-${id}`);
-}
-
 /** This machine's address in the external network of the lab's servers. */
 export const machineAddress = "172.24.4.1";
 
