@@ -57,7 +57,7 @@ config:
     description: Neutron network that floating IPs come from. Required.
     default: ""
   adminCidrs:
-    description: Networks that can connect to the managers by SSH. Each IPv4 network must be /8 or smaller, and all together must not be larger than two /8 networks. IPv6 networks must be /32 or smaller. Required.
+    description: Networks that can connect to the managers by SSH. Each IPv4 network must be /8 or smaller, and all together must not be larger than two /8 networks. IPv6 networks must be /32 or smaller. An empty list closes SSH (docs/deploy.md). Required.
     default: ""
   ingressCidrs:
     description: 'Networks that can connect to the ingress address. With ipv6, the default also contains ::/0. Default: ["0.0.0.0/0"].'

@@ -41,6 +41,7 @@ export = async (): Promise<Record<string, unknown>> => {
     kept: planned,
     growth: growthOf({ ...settings, managers: managersAtOnce(settings, previous.managers) }, previous),
     publish: settings.publish,
+    closesSsh: settings.adminCidrs.length === 0,
   });
 
   const cluster = new SwarmCluster(name, {

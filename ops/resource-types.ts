@@ -3,6 +3,9 @@
 /** An OpenStack server. */
 export const serverType = "openstack:compute/instance:Instance";
 
+/** A rule of a security group. */
+export const firewallRuleType = "openstack:networking/secGroupRule:SecGroupRule";
+
 /** A command that runs a verb of ops/main.ts. */
 export const commandType = "command:local:Command";
 

@@ -105,11 +105,9 @@ export const settingsShape = {
       "Also give the nodes and the ingress IPv6 addresses (docs/ipv6.md). Without this key, the cluster has only IPv4 addresses.",
     ),
   externalNetwork: nonEmpty.describe("Neutron network that floating IPs come from."),
-  adminCidrs: list(peers, "networks")
-    .min(1, allowed("at least one network"))
-    .describe(
-      "Networks that can connect to the managers by SSH. Each IPv4 network must be /8 or smaller, and all together must not be larger than two /8 networks. IPv6 networks must be /32 or smaller.",
-    ),
+  adminCidrs: list(peers, "networks").describe(
+    "Networks that can connect to the managers by SSH. Each IPv4 network must be /8 or smaller, and all together must not be larger than two /8 networks. IPv6 networks must be /32 or smaller. An empty list closes SSH (docs/deploy.md).",
+  ),
   ingressCidrs: list(peers, "networks")
     .default(["0.0.0.0/0"])
     .describe("Networks that can connect to the ingress address. With ipv6, the default also contains ::/0."),

@@ -8,13 +8,17 @@ import { isRefusal, isTransient } from "./third-party-errors";
 
 type Manager = ClusterAccess["managers"][number];
 
+/** True if the program runs in the cluster's network, as the autoscaler's service does. */
+export function isInside(environment: NodeJS.ProcessEnv): boolean {
+  return environment["SWARM_INSIDE"] === "true";
+}
+
 /**
- * Logs in on a manager, whether Docker runs there or not. It connects to the floating IP. If `SWARM_INSIDE` is "true",
- * the program runs in the cluster's network, where floating IPs may not be reachable, and it connects to the fixed
- * address.
+ * Logs in on a manager, whether Docker runs there or not. It connects to the floating IP, or inside the cluster's
+ * network, where floating IPs may not be reachable, to the fixed address.
  */
 export async function logIn(access: ClusterAccess, manager: Manager, connectSeconds?: number): Promise<SshConnection> {
-  const host = process.env["SWARM_INSIDE"] === "true" ? (manager.address ?? manager.host) : manager.host;
+  const host = isInside(process.env) ? (manager.address ?? manager.host) : manager.host;
   return SshConnection.open({
     ...manager,
     host,

@@ -1,5 +1,6 @@
 import { isWide } from "../../settings/admin-networks";
 import { ingressPorts } from "../../settings/ports";
+import { firewallRuleType } from "../resource-types";
 import type { ResourceState } from "./plan";
 
 /**
@@ -20,7 +21,7 @@ export function openings(type: string, { inputs }: ResourceState): string[] {
     allowedCidrs,
   } = inputs;
   switch (type) {
-    case "openstack:networking/secGroupRule:SecGroupRule": {
+    case firewallRuleType: {
       const fromAll =
         remoteIpPrefix === undefined || remoteIpPrefix === ""
           ? remoteGroupId === undefined && remoteAddressGroupId === undefined

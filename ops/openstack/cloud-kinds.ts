@@ -1,4 +1,4 @@
-import { serverType } from "../resource-types";
+import { firewallRuleType, serverType } from "../resource-types";
 import type { OpenStack } from "./client";
 import type { CloudResource } from "./cloud-resource";
 import {
@@ -90,7 +90,7 @@ export const resourceKinds: readonly Kind[] = [
   },
   {
     kind: "security rule",
-    type: "openstack:networking/secGroupRule:SecGroupRule",
+    type: firewallRuleType,
     find: findRules,
     service: "network",
     path: "/v2.0/security-group-rules/",

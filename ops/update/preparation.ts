@@ -29,6 +29,8 @@ export interface Preparation extends PreviousState {
   readonly growth?: Growth;
   /** Ports that this update publishes. Default: none. */
   readonly publish?: PublishSettings;
+  /** True if no network may reach SSH after this update. Default: false. */
+  readonly closesSsh?: boolean;
   readonly environment: NodeJS.ProcessEnv;
 }
 

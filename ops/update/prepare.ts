@@ -20,6 +20,7 @@ import { findLeftovers, recordEnd } from "../openstack/find-leftovers";
 import { knownResources } from "../openstack/cloud-resource";
 import { refusePortsInUse } from "../swarm/published-ports";
 import { reconcile } from "../swarm/reconcile";
+import { refuseClosedSsh } from "./closed-ssh";
 import { refuseGoneServers } from "./gone-servers";
 import { previewCloud } from "./preview-cloud";
 import { currentJoinToken, joinTokensForNewWorkers } from "./join-tokens";
@@ -99,6 +100,7 @@ export async function prepareUpdate(preparation: Preparation): Promise<Prepared>
       fromSwarm: {},
     };
   }
+  await refuseOnError("Firewall", refuseClosedSsh(preparation));
   const { access, publish = {} } = preparation;
   if (access !== undefined) await refusePortsInUse(access, publish, say);
   const [repairs, serial, fromSwarm, wrappedTokens] = await Promise.all([

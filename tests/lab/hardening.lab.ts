@@ -3,12 +3,14 @@ import { findFailures, isExcepted, factsScript, parseFacts } from "../support/do
 import { statusOf } from "./support/doctor";
 import { secondsUntil } from "./support/faults";
 import { cloud, servers } from "./support/lab";
+import { findOpenPorts } from "./support/network-probes";
 import { onManager, onNamed } from "./support/on-manager";
 import { powerOn } from "./support/power";
-import { say } from "./support/run";
+import { refusal, say } from "./support/run";
 import { labConfiguration, LabStack } from "./support/stack";
 import { endWithCluster, startOnNewCloud, reportFailures } from "./support/suite";
 import { swarmctl } from "./support/swarmctl";
+import { sendRequests } from "./support/traffic";
 
 const cluster = new LabStack("lab", {
   ...labConfiguration(),
@@ -64,6 +66,23 @@ describe("a hardened cluster on the lab", () => {
     await cluster.up();
     expect(await isReady()).to.equal(true);
     await cluster.pulumi("preview", "--expect-no-changes");
+  });
+
+  it("closes SSH by an edit, and opens it again", async () => {
+    const { access, demoUrl = "" } = await cluster.outputs();
+    const open = async (): Promise<number[]> =>
+      (await Promise.all(access.managers.map(({ host }) => findOpenPorts("administrator", host, 22, 22)))).flat();
+    const restore = cluster.editConfig((config) => {
+      config["swarm:adminCidrs"] = [];
+    });
+    await cluster.up();
+    await secondsUntil("Neutron to close SSH", 2, async () => (await open()).length === 0);
+    expect((await sendRequests(demoUrl, 50)).failures).to.deep.equal({});
+    await cluster.pulumi("preview", "--expect-no-changes");
+    expect(await refusal(cluster.up())).to.include("settings.adminCidrs: [] closes SSH");
+    restore();
+    say(`SSH is open again after ${Math.round((await cluster.up()).seconds)} s`);
+    await secondsUntil("Neutron to open SSH", 2, async () => (await open()).length === access.managers.length);
   });
 
   endWithCluster(cluster);

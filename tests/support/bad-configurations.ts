@@ -211,7 +211,7 @@ export const badConfigurations: readonly (readonly [string, Record<string, unkno
     "no administrators",
     { adminCidrs: undefined },
     [
-      "settings.adminCidrs: missing; Networks that can connect to the managers by SSH. Each IPv4 network must be /8 or smaller, and all together must not be larger than two /8 networks. IPv6 networks must be /32 or smaller.",
+      "settings.adminCidrs: missing; Networks that can connect to the managers by SSH. Each IPv4 network must be /8 or smaller, and all together must not be larger than two /8 networks. IPv6 networks must be /32 or smaller. An empty list closes SSH (docs/deploy.md).",
     ],
   ],
   [
