@@ -1,8 +1,9 @@
 import { expect } from "chai";
+import { canaries } from "./canaries";
 import { secondsUntil } from "./support/faults";
 import { cloud, servers } from "./support/lab";
 import { refusal, say } from "./support/run";
-import { Stage, workerGroups } from "./support/stage";
+import { Stage } from "./support/stage";
 import { labConfiguration, LabStack } from "./support/stack";
 import { endWithCluster, startOnNewCloud, reportFailures } from "./support/suite";
 import { swarmctl } from "./support/swarmctl";
@@ -47,19 +48,9 @@ describe("repairs on the lab", () => {
     expect((await swarmctl(cluster, ...diff)).stdout).to.equal("no differences\n");
   });
 
-  it("replaces stale workers by ones that have passed the probe, and leaves nothing of the probes", async () => {
-    await stage.autoscaler().stop();
-    cluster.editConfig((config) => {
-      const groups = Object.entries(workerGroups(1)).map(([name, group]) => [name, { ...group, flavor: "m1.medium" }]);
-      config["swarm:workerGroups"] = Object.fromEntries(groups);
-    });
-    const old = (await servers()).filter(({ name }) => name.includes("-worker-")).map(({ id }) => id);
-    const { output, seconds } = await swarmctl(cluster, "cluster", "rollout", `--stack=${cluster.name}`, "--canary");
-    say(`canaries: ${old.length} workers replaced in ${Math.round(seconds)} s`);
-    expect(output).to.include("all stale nodes were replaced, in 2 steps");
-    expect((await servers()).filter(({ id }) => old.includes(id))).to.deep.equal([]);
-    expect(await stage.run("docker service ls --format '{{.Name}}'")).not.to.include("probe-");
-  });
+  it("stops the autoscaler", () => stage.autoscaler().stop());
+
+  canaries(cluster);
 
   endWithCluster(cluster);
 });
