@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { align } from "../../ops/table";
 import { courseRows, shortfalls, type Course } from "./chaos/course";
-import { endure, setScene, untilWhole } from "./chaos/endure";
+import { endure, untilWhole } from "./chaos/endure";
 import { faults } from "./chaos/faults";
 import { isEmulated, lab, labIsUp } from "./support/lab";
 import { say } from "./support/run";
@@ -38,13 +38,8 @@ describe("a cluster under faults", () => {
 
   for (const fault of chosen) {
     it(`${fault.name}: ${fault.what}`, async () => {
-      const course = await endure(await setScene(cluster), fault);
+      const course = await endure(cluster, fault);
       courses.push(course);
-      say(
-        courseRows([course])
-          .map((row) => row.join(" | "))
-          .join("\n      "),
-      );
       expect(shortfalls(course, isEmulated())).to.deep.equal([]);
     });
   }

@@ -9,6 +9,7 @@ import { proveBackend } from "../support/backend";
 import { proveSharedHostName } from "../support/shared-host-name";
 import { badConfigurations } from "../support/bad-configurations";
 import { goodConfiguration } from "../support/settings";
+import { shortFaults } from "./chaos/short-faults";
 import { managerFaults } from "./manager-faults";
 import { repairs } from "./repairs";
 import { planGuard } from "./plan-guard";
@@ -503,6 +504,9 @@ docker service scale --detach demo_whoami=4`,
     ])
       expect(stdout, check).to.match(new RegExp(`^ok +${check} `, "m"));
   });
+
+  // `make soak` runs all faults in a phase of their own
+  if (!isSoak) shortFaults(cluster);
 
   // This runs after the doctor. On two slow cores, three managers answer too late for its checks.
   if (!isSoak)

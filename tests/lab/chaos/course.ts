@@ -31,9 +31,17 @@ function recovery({ injectedAt, restoredAt, answeredAt }: Course): {
   return { swarm: (restoredAt - injectedAt) / 1000, service: (answeredAt - injectedAt) / 1000 };
 }
 
+/** Returns the requests and writes that were lost against the promise. They do not depend on the machine's speed. */
+export function losses({ bound, failedRequests, lostWrites }: Course): string[] {
+  return [
+    ...(failedRequests <= (bound.failedRequests ?? Infinity) ? [] : [`${failedRequests} requests failed`]),
+    ...(lostWrites === 0 ? [] : [`the swarm lost ${lostWrites} writes that it had accepted`]),
+  ];
+}
+
 /** Returns what was worse than promised, or an empty list. */
 export function shortfalls(course: Course, isEmulated: boolean): string[] {
-  const { bound, failedRequests, lostWrites } = course;
+  const { bound } = course;
   const { swarm, service } = recovery(course);
   const maxSeconds = isEmulated ? bound.emulated : bound.seconds;
   const late = (what: string, seconds: number): string[] =>
@@ -41,8 +49,7 @@ export function shortfalls(course: Course, isEmulated: boolean): string[] {
   return [
     ...late("the swarm accepted writes and had replaced the lost tasks", swarm),
     ...late("all requests were answered", service),
-    ...(failedRequests <= (bound.failedRequests ?? Infinity) ? [] : [`${failedRequests} requests failed`]),
-    ...(lostWrites === 0 ? [] : [`the swarm lost ${lostWrites} writes that it had accepted`]),
+    ...losses(course),
   ];
 }
 

@@ -5,9 +5,9 @@ import { isJob, listRunningTasks, listServices, type SwarmTask } from "../../../
 import type { ClusterAccess, ClusterOutputs } from "../../../settings/outputs";
 import { waitForLeader, nameOf, runningOn, secondsUntil, secondsUntilSwarm } from "../support/faults";
 import type { LabStack } from "../support/stack";
-import { requestSeconds } from "../support/requests";
+import { say } from "../support/run";
 import { failures, underTraffic, type Traffic } from "../support/traffic";
-import type { Course } from "./course";
+import { courseRows, type Course } from "./course";
 import type { Fault, Scene } from "./fault";
 import { demo, zoneOfNode } from "./means";
 import { Writer } from "./writer";
@@ -16,7 +16,7 @@ import { Writer } from "./writer";
 const quietSeconds = 10;
 
 /** Looks at the cluster and chooses the nodes that a fault may take. */
-export async function setScene(cluster: LabStack): Promise<Scene> {
+async function setScene(cluster: LabStack): Promise<Scene> {
   const outputs = await cluster.outputs();
   const leader = await waitForLeader(outputs.access);
   const candidates = await withManager(outputs.access, (manager) => runningOn(manager, demo));
@@ -67,8 +67,17 @@ async function replacement({ outputs: { access } }: Scene, hit: readonly string[
   };
 }
 
-/** Makes a fault, waits until the cluster has healed, takes the fault back, and waits until all is as before. */
-export async function endure(scene: Scene, fault: Fault): Promise<Course> {
+/**
+ * Makes a fault, waits until the cluster has healed, takes the fault back, waits until all is as before, and prints what
+ * happened.
+ */
+export async function endure(cluster: LabStack, fault: Fault): Promise<Course> {
+  const course = await measure(await setScene(cluster), fault);
+  for (const row of courseRows([course])) say(row.join(" | "));
+  return course;
+}
+
+async function measure(scene: Scene, fault: Fault): Promise<Course> {
   const { access, demoUrl = "" } = scene.outputs;
   await fault.check?.(scene);
   const tasksBefore = await withManager(access, (manager) => runningTasks(manager));
@@ -78,7 +87,7 @@ export async function endure(scene: Scene, fault: Fault): Promise<Course> {
   const tally = await underTraffic(demoUrl, fault.name, async (traffic) => {
     const writer = new Writer(access);
     try {
-      await writer.accepted(0);
+      const begunAt = await writer.accepted(0);
       try {
         await fault.inject(scene);
         times.injectedAt = Date.now();
@@ -93,7 +102,7 @@ export async function endure(scene: Scene, fault: Fault): Promise<Course> {
       }
       await untilWhole(scene.outputs);
       times.wholeAt = Date.now();
-      writeGapSeconds = writer.longestGapSince(times.injectedAt);
+      writeGapSeconds = writer.longestGapSince(begunAt);
     } finally {
       await writer.stop();
     }
@@ -117,12 +126,10 @@ async function untilHealed(scene: Scene, { name, isHealed }: Fault): Promise<voi
 }
 
 /** Waits until the service answers all requests. Returns when the last one was sent that failed, or `since`. */
-async function untilAnswered({ failedAt }: Traffic, since: number): Promise<number> {
-  const lastFailure = (): number => failedAt.reduce((last, at) => Math.max(last, at), since);
-  // the newest requests may still fail
-  const settledSeconds = quietSeconds + requestSeconds;
+async function untilAnswered({ outcomes }: Traffic, since: number): Promise<number> {
+  const lastFailure = (): number => Math.max(outcomes.findLast(({ isAnswered }) => !isAnswered)?.sentAt ?? 0, since);
   await secondsUntil("all requests to be answered", 30, () =>
-    Promise.resolve(Date.now() - lastFailure() >= settledSeconds * 1000),
+    Promise.resolve((outcomes.at(-1)?.sentAt ?? 0) - lastFailure() >= quietSeconds * 1000),
   );
   return lastFailure();
 }

@@ -20,6 +20,9 @@ export interface Bound {
   readonly failedRequests?: number;
 }
 
+/** The bound of a fault that no client may notice. */
+export const unnoticed: Bound = { seconds: 10, emulated: 30, failedRequests: 0 };
+
 /** One way to break a running cluster. `make chaos` makes each while clients send requests and write to the swarm. */
 export interface Fault {
   /** What `FAULT` selects it by. */
@@ -27,6 +30,8 @@ export interface Fault {
   /** What happens, as a clause: "the leader loses its power". */
   readonly what: string;
   readonly bound: Bound;
+  /** True if `make test` makes it too, in a cluster of one manager and two workers. Default: false. */
+  readonly isShort?: boolean;
   /** Nodes whose tasks the fault ends. The swarm has to replace these tasks. */
   readonly hit: (scene: Scene) => readonly string[];
   /** Throws if this cluster cannot bear the fault or its end. Nothing was touched then. */

@@ -4,9 +4,11 @@ import { lab } from "../support/lab";
 import { statusOf } from "../support/doctor";
 import { onManager } from "../support/on-manager";
 import { powerOn, rebuildServer, signalServers } from "../support/power";
-import type { Fault, Scene } from "./fault";
+import { swarmctl } from "../support/swarmctl";
+import { unnoticed, type Fault, type Scene } from "./fault";
 import {
   allNodes,
+  demo,
   dropOverlay,
   emptyDisk,
   fillDisk,
@@ -41,6 +43,7 @@ function withoutDaemons(name: string, what: string, ...daemons: readonly string[
     name,
     what: `${what}, and a task dies`,
     bound: ofWorker,
+    isShort: true,
     hit: worker,
     inject: async (scene) => {
       signalAll("SIGSTOP");
@@ -51,6 +54,10 @@ function withoutDaemons(name: string, what: string, ...daemons: readonly string[
       return Promise.resolve();
     },
   };
+}
+
+async function setWorker({ cluster, worker: name }: Scene, verb: "drain" | "activate"): Promise<void> {
+  await swarmctl(cluster, "node", verb, name, `--stack=${cluster.name}`);
 }
 
 /** A file that a new disk does not have. */
@@ -86,6 +93,7 @@ export const faults: readonly Fault[] = [
     name: "worker-frozen",
     what: "a worker's machine hangs",
     bound: ofWorker,
+    isShort: true,
     hit: worker,
     inject: (scene) => signalServers(worker(scene), "SIGSTOP"),
     reset: (scene) => signalServers(worker(scene), "SIGCONT"),
@@ -173,6 +181,7 @@ export const faults: readonly Fault[] = [
     name: "disk-full",
     what: "a worker's disk is full, and a task on it dies",
     bound: { seconds: 60, emulated: 180 },
+    isShort: true,
     hit: worker,
     inject: (scene) => onNodes(scene, worker(scene), `${fillDisk}\n${killDemo}`),
     reset: (scene) => onNodes(scene, worker(scene), emptyDisk),
@@ -180,7 +189,8 @@ export const faults: readonly Fault[] = [
   {
     name: "clock-off",
     what: "the leader's clock is an hour fast",
-    bound: { seconds: 10, emulated: 30, failedRequests: 0 },
+    bound: unnoticed,
+    isShort: true,
     hit: none,
     inject: (scene) => onNodes(scene, leader(scene), "date --set '+1 hour'"),
     reset: (scene) => onNodes(scene, leader(scene), `date --set @${Date.now() / 1000}`),
@@ -220,6 +230,22 @@ export const faults: readonly Fault[] = [
       });
       await cluster.up();
     },
+  },
+  {
+    name: "worker-drained",
+    what: "a person drains a worker",
+    bound: unnoticed,
+    hit: worker,
+    inject: (scene) => setWorker(scene, "drain"),
+    reset: (scene) => setWorker(scene, "activate"),
+  },
+  {
+    name: "redeployed",
+    what: "a rollout replaces all tasks of the service",
+    bound: unnoticed,
+    hit: allNodes,
+    inject: (scene) => onNodes(scene, leader(scene), `docker service update --force --quiet ${demo}`),
+    reset: () => Promise.resolve(),
   },
   ...faultsOfUpdates,
 ];

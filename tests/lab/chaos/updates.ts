@@ -3,7 +3,7 @@ import { killPulumi, whileStalled } from "../support/faults";
 import { setControllerService } from "../support/lab";
 import { CommandFailed, say } from "../support/run";
 import { labConfiguration } from "../support/stack";
-import type { Fault, Scene } from "./fault";
+import { unnoticed, type Fault, type Scene } from "./fault";
 
 // Faults of updates. The cluster has to serve meanwhile, and the next update has to finish what the disturbed one
 // began.
@@ -34,7 +34,7 @@ function faultOfUpdate(name: string, what: string, disturb: (scene: Scene) => Pr
   return {
     name,
     what,
-    bound: { seconds: 10, emulated: 30, failedRequests: 0 },
+    bound: unnoticed,
     hit: () => [],
     check: expectOwnConfiguration,
     inject: async (scene) => {

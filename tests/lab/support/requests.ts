@@ -3,7 +3,7 @@ import { request } from "node:http";
 // Requests to the demo; run inside the lab's client namespace, which reaches the lab alone. Prints a Tally as JSON.
 //   requests.ts URL count COUNT CONCURRENCY    so many requests
 //   requests.ts URL loop INTERVAL_MS           one each interval, until standard input ends, two hours at most. Before the
-//                                              Tally, it prints when each failed request was sent, as soon as it failed.
+//                                              Tally, it prints the Outcome of each request, in the order in which they were sent.
 
 /** What became of the requests. */
 export interface Tally {
@@ -19,8 +19,15 @@ export interface Tally {
   longestGap: number;
 }
 
+/** What became of one request. */
+export interface Outcome {
+  /** In milliseconds since 1970. */
+  readonly sentAt: number;
+  readonly isAnswered: boolean;
+}
+
 /** Deadline in seconds for an answer. */
-export const requestSeconds = 20;
+const requestSeconds = 20;
 const loopMinutes = 120;
 
 function sendRequest(url: string): Promise<{ host: string; client: string }> {
@@ -59,21 +66,19 @@ class Counter {
   private readonly begun = Date.now();
   private lastAnswer = Date.now();
 
-  /** @param onFailure gets the time when a failed request was sent, in milliseconds since 1970. */
-  constructor(private readonly onFailure: (sentAt: number) => void = () => undefined) {}
-
-  async send(url: string): Promise<void> {
-    const sent = Date.now();
+  async send(url: string): Promise<Outcome> {
+    const sentAt = Date.now();
     try {
       const { host, client } = await sendRequest(url);
       this.tally.answered += 1;
       this.tally.hosts[host] = (this.tally.hosts[host] ?? 0) + 1;
       this.tally.clients[client] = (this.tally.clients[client] ?? 0) + 1;
       this.closeGap();
+      return { sentAt, isAnswered: true };
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       this.tally.failures[reason] = (this.tally.failures[reason] ?? 0) + 1;
-      this.onFailure(sent);
+      return { sentAt, isAnswered: false };
     }
   }
 
@@ -103,18 +108,18 @@ async function sendNumber(url: string, total: number, concurrency: number): Prom
 }
 
 async function sendAtIntervals(url: string, intervalMilliseconds: number): Promise<void> {
-  const counted = new Counter((sentAt) => process.stdout.write(`${sentAt}\n`));
-  const inFlight = new Set<Promise<void>>();
+  const counted = new Counter();
+  let printed: Promise<unknown> = Promise.resolve();
   const timer = setInterval(() => {
-    const sent = counted.send(url).finally(() => inFlight.delete(sent));
-    inFlight.add(sent);
+    const outcome = counted.send(url);
+    printed = printed.then(async () => process.stdout.write(`${JSON.stringify(await outcome)}\n`));
   }, intervalMilliseconds);
   await new Promise<void>((resolve) => {
     process.stdin.once("end", resolve).resume();
     setTimeout(resolve, loopMinutes * 60_000).unref();
   });
   clearInterval(timer);
-  await Promise.all(inFlight);
+  await printed;
   counted.print();
 }
 

@@ -3,12 +3,12 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { root, run, say } from "./run";
-import type { Tally } from "./requests";
+import type { Outcome, Tally } from "./requests";
 
 /** Requests while they are sent. */
 export interface Traffic {
-  /** When the failed requests were sent, in milliseconds since 1970. */
-  readonly failedAt: readonly number[];
+  /** In the order in which they were sent, up to the first one that still waits for its answer. */
+  readonly outcomes: readonly Outcome[];
 }
 
 /** Command line that sends requests from a namespace that reaches only the lab. */
@@ -39,17 +39,17 @@ export async function underTraffic(
   const child: ChildProcess = spawn(program, words, { cwd: root, stdio: ["pipe", "pipe", "inherit"] });
   const ended = once(child, "close");
   if (child.stdout === null) throw new Error("the request loop has no output");
-  const failedAt: number[] = [];
+  const outcomes: Outcome[] = [];
   let tally: Tally | undefined;
   createInterface({ input: child.stdout }).on("line", (line) => {
-    const printed = JSON.parse(line) as number | Tally;
-    if (typeof printed === "number") failedAt.push(printed);
+    const printed = JSON.parse(line) as Outcome | Tally;
+    if ("sentAt" in printed) outcomes.push(printed);
     else tally = printed;
   });
   const begun = Date.now();
   const ticks = cpuTicks();
   try {
-    await action({ failedAt });
+    await action({ outcomes });
   } finally {
     child.stdin?.end();
     await ended;
@@ -57,6 +57,7 @@ export async function underTraffic(
   if (tally === undefined)
     throw new Error(`the request loop ended with ${String(child.exitCode ?? child.signalCode)} and without its tally`);
   const failed = failures(tally);
+  const failedAt = outcomes.filter(({ isAnswered }) => !isAnswered).map(({ sentAt }) => sentAt);
   const [firstFailure = 0, lastFailure = 0] = [failedAt[0], failedAt.at(-1)].map(
     (at) => ((at ?? begun) - begun) / 1000,
   );
