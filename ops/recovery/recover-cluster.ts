@@ -13,11 +13,13 @@ export interface ClusterRecovery {
   readonly say: (line: string) => void;
 }
 
-/** Managers that are not in the raft group after the recovery. */
+/** What is left to do after the recovery. */
 export interface Missing {
-  /** Those that run. The next update lets them join again. */
+  /** True if the quorum was lost, and false if there was one already. */
+  readonly wasLost: boolean;
+  /** Managers outside the raft group that run. The next update lets them join again. */
   readonly apart: readonly string[];
-  /** Those that do not answer. They must be replaced. */
+  /** Managers outside the raft group that do not answer. They must be replaced. */
   readonly gone: readonly string[];
 }
 
@@ -48,6 +50,7 @@ export async function recoverCluster({ outputs, lost, environment, say }: Cluste
     say(wasLost ? `${survivor}: leads the swarm alone.` : `${survivor}: the swarm has a quorum.`);
     const missing = names.filter((name) => !voters.includes(name));
     return {
+      wasLost,
       apart: missing.filter((name) => !silent.includes(name)),
       gone: missing.filter((name) => silent.includes(name)),
     };

@@ -1,4 +1,5 @@
 import type { Command } from "@commander-js/extra-typings";
+import type { ClusterOutputs } from "../../settings/outputs";
 import { cloudEnvironment } from "../cloud-environment";
 import { clusterOutputs } from "../cluster-outputs";
 import { loadRecoverCluster } from "../deferred-imports";
@@ -6,6 +7,7 @@ import { loadRollout } from "../deferred-parts";
 import { findNode } from "../find-node";
 import { examples, lockTimeoutOption, lostOption, projectOption, stackOption } from "../options";
 import type { Cluster } from "../project";
+import { readHealth } from "../read-health";
 import { planReplacement } from "../rollout/plan";
 import type { Rollout } from "../rollout/rollout";
 import { upCommand, type Terminal } from "../terminal";
@@ -17,8 +19,8 @@ const description =
   "The manager with the newest data becomes the only one and keeps everything: " +
   "services, networks, secrets, configs, nodes. Its own tasks restart; all others keep running. " +
   "Then updates replace the lost managers, and the others join again. " +
-  "Changes nothing if the swarm gets a quorum by itself within a minute, " +
-  "or if a manager that does not answer may come back. If it is interrupted, run it again.";
+  "If the swarm gets a quorum by itself within a minute, it only lets missing nodes join. " +
+  "Changes nothing if a manager that does not answer may come back. If it is interrupted, run it again.";
 
 /** `swarmctl cluster recover`: brings back a swarm without a quorum. */
 export function addClusterRecover(parent: Command, terminal: Terminal): void {
@@ -55,7 +57,7 @@ async function recover(
 ): Promise<void> {
   const outputs = await clusterOutputs(cluster, terminal.environment);
   for (const manager of lost) findNode(outputs, manager);
-  const { apart, gone } = await loadRecoverCluster().recoverCluster({
+  const { wasLost, apart, gone } = await loadRecoverCluster().recoverCluster({
     outputs,
     lost,
     environment: await cloudEnvironment(cluster, terminal.environment),
@@ -70,10 +72,15 @@ async function recover(
     await rollout.whenFree(() => replace(manager, rollout, upCommand(cluster), false, terminal));
   }
   // each replacement is an update, which also lets the others join
-  if (gone.length === 0 && apart.length > 0) {
-    terminal.say(`running an update, so that ${apart.join(", ")} joins the swarm again.`);
+  if (gone.length === 0 && (wasLost || apart.length > 0 || (await hasAbsentNodes(outputs)))) {
+    terminal.say("running an update, so that all nodes join the swarm again.");
     const rollout = rolloutOf([]);
     await rollout.whenFree(() => rollout.update());
   }
   terminal.say(`${cluster.name}: all ${outputs.access.managers.length} managers are in the swarm.`);
+}
+
+/** True if a node is not ready, e.g. because its certificate has expired and an earlier run ended before its update. */
+async function hasAbsentNodes(outputs: ClusterOutputs): Promise<boolean> {
+  return (await readHealth(outputs)).nodes.some(({ state }) => state !== "ready");
 }

@@ -43,6 +43,29 @@ describe("swarmctl cluster recover", () => {
     expect(manager.changes.join("\n")).not.to.match(/force-new-cluster|swarm leave/);
   });
 
+  for (const [State, updates] of [
+    ["down", 1],
+    ["ready", 0],
+  ] as const)
+    it(`runs ${updates} updates if the only manager leads and a worker is ${State}`, async () => {
+      const worker = `${cluster}-worker-az1-0`;
+      manager.nodes = [swarmNode(m1), swarmNode(worker, { Status: { State } })];
+      manager.commandOutput = (command) =>
+        command.includes("ManagerStatus")
+          ? `id-1 manager ${m1} reachable\n`
+          : '{"LocalNodeState":"active","NodeID":"id-1"}\nquorum\n';
+      const single = {
+        ...outputs,
+        access: { ...outputs.access, managers: outputs.access.managers.slice(0, 1) },
+        nodes: outputs.nodes.filter(({ name }) => [m1, worker].includes(name)),
+      };
+      const project = new TestProject();
+      project.setOutputs(single, single);
+      const { code, stderr } = await recover(project);
+      expect(code, stderr).to.equal(0);
+      expect(project.calls().filter((call) => call.startsWith("up "))).to.have.length(updates);
+    });
+
   it("refuses a lost manager that the cluster does not have, before it asks anybody", async () => {
     const project = new TestProject();
     project.setOutputs(outputs);
