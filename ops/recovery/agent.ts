@@ -153,6 +153,9 @@ const verbs: Readonly<Record<string, (store: BackupStore, name: string) => Promi
   read: async (store, name) => ((await store.list(folder)).includes(name) ? ((await store.read(name)) ?? "") : ""),
   /** Encrypts an archive, which is on standard input in base64, and stores it beside a backup. */
   attach: async (store, backup) => {
+    // in the directory of another manager, the archive would never expire
+    if (bucket === undefined && !(await store.list(folder)).includes(backup))
+      throw new OperationError(`${backup}: not on this manager.`);
     const archive = Buffer.from(await text(process.stdin), "base64");
     await store.write(platformName(backup), await encryptArchive(archive, recipients));
     return `${platformName(backup)}\n`;

@@ -25,9 +25,15 @@ export async function makeBackup(access: ClusterAccess): Promise<string> {
   return (await askService({ ...access, managers }, ["run"])).trim();
 }
 
-/** Names of all backups, oldest first. */
+/** Names of all backups, oldest first. Each manager may have its own directory, so it asks all of them. */
 export async function listBackups(access: ClusterAccess): Promise<string[]> {
-  return (await askService(access, ["list"])).split("\n").filter((name) => name !== "");
+  const answers = await Promise.allSettled(access.managers.map((manager) => askManager(access, manager, ["list"])));
+  const lists = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
+  if (lists.length === 0)
+    throw failedEverywhere(
+      answers.flatMap((answer) => (answer.status === "rejected" ? [answer.reason as unknown] : [])),
+    );
+  return [...new Set(lists.flatMap((list) => list.split("\n")))].filter((name) => name !== "").sort();
 }
 
 /** Content of a backup, encrypted. @throws OperationError if there is none of this name. */
@@ -57,9 +63,33 @@ export async function noteDrill(access: ClusterAccess): Promise<void> {
   await askService(access, ["note-drill"]);
 }
 
-/** Runs a verb of the service (agent.ts) on the first manager where it succeeds. It also works without a quorum. */
-async function askService(
-  { managers, ...access }: ClusterAccess,
+/**
+ * Runs a verb of the service on one manager after the other, until it prints something.
+ *
+ * @returns an empty text if it printed nothing on all managers where it succeeded.
+ */
+async function askService(access: ClusterAccess, words: readonly string[], stdin = ""): Promise<string> {
+  const errors: unknown[] = [];
+  for (const manager of access.managers) {
+    try {
+      const answer = await askManager(access, manager, words, stdin);
+      if (answer !== "") return answer;
+    } catch (error) {
+      errors.push(error);
+    }
+  }
+  if (errors.length === access.managers.length) throw failedEverywhere(errors);
+  return "";
+}
+
+function failedEverywhere(errors: readonly unknown[]): OperationError {
+  return new OperationError(`backups: the command failed on every manager: ${errors.map(messageOf).join("; ")}`);
+}
+
+/** Runs a verb of the service (agent.ts) on a manager. It also works without a quorum. */
+async function askManager(
+  access: ClusterAccess,
+  manager: ClusterAccess["managers"][number],
   words: readonly string[],
   stdin = "",
 ): Promise<string> {
@@ -67,18 +97,10 @@ async function askService(
     "id=$(docker ps --quiet --filter label=com.docker.swarm.service.name=backup_agent | head -n 1)\n" +
     '[ "$id" ] || { echo "the service backup_agent does not run here; check settings.backup, and run: docker service ps backup_agent" >&2; exit 1; }\n' +
     `exec docker exec --interactive "$id" node /agent.cjs ${words.map(quote).join(" ")}`;
-  const reasons: string[] = [];
-  for (const manager of managers) {
-    try {
-      const ssh = await logIn({ ...access, managers }, manager);
-      try {
-        return await ssh.run(["sudo", "sh", "-c", script], { timeoutSeconds: verbSeconds, stdin });
-      } finally {
-        ssh.close();
-      }
-    } catch (error) {
-      reasons.push(messageOf(error));
-    }
+  const ssh = await logIn(access, manager);
+  try {
+    return await ssh.run(["sudo", "sh", "-c", script], { timeoutSeconds: verbSeconds, stdin });
+  } finally {
+    ssh.close();
   }
-  throw new OperationError(`backups: the command failed on every manager: ${reasons.join("; ")}`);
 }
