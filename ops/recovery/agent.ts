@@ -9,7 +9,9 @@ import { copyLive } from "./live-copy";
 import { bucketStore, folderStore, type BackupStore, type Bucket } from "./backup-store";
 import {
   backupName,
+  backupsIn,
   backupTime,
+  completeBackupsIn,
   expired,
   inventoryName,
   isMyTurn,
@@ -73,23 +75,27 @@ async function backUp(store: BackupStore): Promise<string> {
 const folder = `${clusterName}/`;
 /** File with the time of the last drill. */
 const drillName = `${folder}drill.txt`;
+/** File with the time at which the backups began. The alerts count from there until the first drill and state. */
+const startName = `${folder}start.txt`;
 
-async function noteDrill(store: BackupStore): Promise<string> {
+async function noteTime(store: BackupStore, name: string): Promise<string> {
   const now = new Date().toISOString();
-  await store.write(drillName, now);
+  await store.write(name, now);
   return now;
 }
 
 /** Values of the metrics. Times are in milliseconds since 1970, and 0 if unknown. */
-const times = { newest: 0, drill: 0, failures: 0 };
+const times = { newest: 0, state: 0, drill: 0, start: 0, failures: 0 };
 
-/** Reads the times of the newest backup and of the last drill. */
+/** Reads the times for the metrics. */
 async function readTimes(store: BackupStore): Promise<void> {
   const names = await store.list(folder);
-  times.newest = Math.max(0, ...names.map((name) => backupTime(name) ?? 0));
-  // the first drill is due a week after the backups began
-  const drill = names.includes(drillName) ? await store.read(drillName) : await noteDrill(store);
+  const start = names.includes(startName) ? await store.read(startName) : await noteTime(store, startName);
+  const drill = names.includes(drillName) ? await store.read(drillName) : undefined;
+  times.newest = backupTime(backupsIn(names).at(-1) ?? "") ?? 0;
+  times.state = backupTime(completeBackupsIn(names).at(-1) ?? "") ?? 0;
   times.drill = Date.parse(drill ?? "") || 0;
+  times.start = Date.parse(start ?? "") || 0;
 }
 
 /** Makes a backup whenever it is this manager's turn. */
@@ -122,17 +128,23 @@ async function serve(store: BackupStore): Promise<void> {
 /** https://prometheus.io/docs/instrumenting/exposition_formats/ */
 function metrics(): string {
   return [
-    "# HELP swarm_backup_timestamp_seconds When the newest backup was made.",
-    "# TYPE swarm_backup_timestamp_seconds gauge",
-    `swarm_backup_timestamp_seconds ${times.newest / 1000}`,
-    "# HELP swarm_backup_drill_timestamp_seconds When a backup was last verified, or when the backups began.",
-    "# TYPE swarm_backup_drill_timestamp_seconds gauge",
-    `swarm_backup_drill_timestamp_seconds ${times.drill / 1000}`,
+    ...timestamp("swarm_backup_timestamp_seconds", "When the newest backup was made.", times.newest),
+    ...timestamp("swarm_backup_state_timestamp_seconds", "The same for backups with Pulumi's state.", times.state),
+    ...timestamp("swarm_backup_drill_timestamp_seconds", "When a backup was last verified.", times.drill),
+    ...timestamp("swarm_backup_start_timestamp_seconds", "When the backups began.", times.start),
     "# HELP swarm_backup_failures_total Attempts that failed.",
     "# TYPE swarm_backup_failures_total counter",
     `swarm_backup_failures_total ${times.failures}`,
     "",
   ].join("\n");
+}
+
+function timestamp(name: string, help: string, time: number): string[] {
+  return [`# HELP ${name} ${help}`, `# TYPE ${name} gauge`, `${name} ${time / 1000}`];
+}
+
+function lines(names: readonly string[]): string {
+  return names.map((name) => `${name}\n`).join("");
 }
 
 function say(line: string): void {
@@ -143,12 +155,8 @@ function say(line: string): void {
 const verbs: Readonly<Record<string, (store: BackupStore, name: string) => Promise<string>>> = {
   /** Makes a backup now. */
   run: async (store) => `${await backUp(store)}\n`,
-  list: async (store) =>
-    (await store.list(folder))
-      .filter((name) => backupTime(name) !== undefined)
-      .sort()
-      .map((name) => `${name}\n`)
-      .join(""),
+  list: async (store) => lines(backupsIn(await store.list(folder))),
+  "list-complete": async (store) => lines(completeBackupsIn(await store.list(folder))),
   /** Prints nothing if there is no such name. */
   read: async (store, name) => ((await store.list(folder)).includes(name) ? ((await store.read(name)) ?? "") : ""),
   /** Encrypts an archive, which is on standard input in base64, and stores it beside a backup. */
@@ -160,7 +168,7 @@ const verbs: Readonly<Record<string, (store: BackupStore, name: string) => Promi
     await store.write(platformName(backup), await encryptArchive(archive, recipients));
     return `${platformName(backup)}\n`;
   },
-  "note-drill": async (store) => `${await noteDrill(store)}\n`,
+  "note-drill": async (store) => `${await noteTime(store, drillName)}\n`,
 };
 
 async function main(verb?: string, name = ""): Promise<void> {

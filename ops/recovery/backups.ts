@@ -25,9 +25,13 @@ export async function makeBackup(access: ClusterAccess): Promise<string> {
   return (await askService({ ...access, managers }, ["run"])).trim();
 }
 
-/** Names of all backups, oldest first. Each manager may have its own directory, so it asks all of them. */
-export async function listBackups(access: ClusterAccess): Promise<string[]> {
-  const answers = await Promise.allSettled(access.managers.map((manager) => askManager(access, manager, ["list"])));
+/**
+ * Names of the backups, oldest first. Each manager may have its own directory, so it asks all of them.
+ *
+ * @param verb "list-complete" for only those with Pulumi's state beside them.
+ */
+export async function listBackups(access: ClusterAccess, verb: "list" | "list-complete" = "list"): Promise<string[]> {
+  const answers = await Promise.allSettled(access.managers.map((manager) => askManager(access, manager, [verb])));
   const lists = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
   if (lists.length === 0)
     throw failedEverywhere(
@@ -58,7 +62,7 @@ export async function readPlatform(access: ClusterAccess, backup: string): Promi
   return content === "" ? undefined : content;
 }
 
-/** Notes that a backup was verified now. An alert fires if that was too long ago. */
+/** Notes that a backup and the archive with the state were verified now. An alert fires if that was too long ago. */
 export async function noteDrill(access: ClusterAccess): Promise<void> {
   await askService(access, ["note-drill"]);
 }

@@ -56,6 +56,16 @@ export function backupTime(name: string): number | undefined {
   return date === undefined ? undefined : Date.parse(`${date}T${hours ?? ""}:${minutes ?? ""}:${seconds ?? ""}Z`);
 }
 
+/** The backups among the names of files, oldest first. */
+export function backupsIn(names: readonly string[]): string[] {
+  return names.filter((name) => backupTime(name) !== undefined).sort();
+}
+
+/** The same for the backups with an archive beside them. */
+export function completeBackupsIn(names: readonly string[]): string[] {
+  return backupsIn(names).filter((name) => names.includes(platformName(name)));
+}
+
 /**
  * Names of the backups that are older than `keepDays`. The newest one always stays, and so does the newest one with an
  * archive beside it: nobody may have made another for long.
@@ -63,7 +73,7 @@ export function backupTime(name: string): number | undefined {
  * @param names of all files.
  */
 export function expired(names: readonly string[], keepDays: number, now: number): string[] {
-  const dated = names.filter((name) => backupTime(name) !== undefined).sort();
-  const kept = [dated.at(-1), dated.findLast((name) => names.includes(platformName(name)))];
+  const dated = backupsIn(names);
+  const kept = [dated.at(-1), completeBackupsIn(names).at(-1)];
   return dated.filter((name) => !kept.includes(name) && now - (backupTime(name) ?? now) > keepDays * 86_400_000);
 }

@@ -90,7 +90,7 @@ export function addBackupVerify(parent: Command, terminal: Terminal): void {
     .summary("test whether a backup can be restored")
     .description(
       "Decrypts a backup on this machine, starts a second Docker engine from it on a manager, without a network and with its data in memory, and counts what is " +
-        "in it. This does not affect the cluster. Also checks Pulumi's state and the snapshots of Consul and Vault, if `backup run` made the backup. Fails if something is " +
+        "in it. This does not affect the cluster. Also checks Pulumi's state and the snapshots of Consul and Vault, which `backup run` stores: those beside the named backup, or the newest ones. Fails if something is " +
         "damaged, or if Docker cannot start from the backup.",
     )
     .argument("[backup]", "name of the backup, or a file with one (default: the newest one)")
@@ -104,19 +104,22 @@ export function addBackupVerify(parent: Command, terminal: Terminal): void {
       const outputs = await clusterOutputs(terminal.cluster(selection), terminal.environment);
       const { backup, text, isStored } = await findBackup(outputs.access, name);
       const archive = await loadArchive().decryptArchive(text, key);
-      const platform = isStored ? await inspectBeside(outputs.access, backup, key) : undefined;
+      // the newest backup is usually an hourly one, which has no archive beside it
+      const complete = name ?? (await loadBackups().listBackups(outputs.access, "list-complete")).at(-1);
+      const platform =
+        isStored && complete !== undefined ? await inspectBeside(outputs.access, complete, key) : undefined;
       const contents = await loadRaftManager().withRaftManagers(outputs, async (managers) => {
         // the last one seldom leads
         const manager = managers.at(-1);
         if (manager === undefined) throw new OperationError("no manager answers; see `swarmctl cluster status`.");
         return loadBootCopy().bootCopy(manager, archive, outputs.unlockKeys);
       });
-      if (isStored) await loadBackups().noteDrill(outputs.access);
+      if (platform !== undefined) await loadBackups().noteDrill(outputs.access);
       const all = { ...contents, ...platform };
       if (json === true) terminal.json({ backup, ...all });
       else terminal.out(align([Object.keys(all).map((kind) => kind.toUpperCase()), Object.values(all).map(String)]));
       terminal.say(
-        `${backup}: valid, Docker starts from it.${platform === undefined ? " It contains only the swarm; `swarmctl backup run` also stores Pulumi's state." : ""}`,
+        `${backup}: valid, Docker starts from it.${platform === undefined ? " It contains only the swarm, so this does not count as a verification; `swarmctl backup run` also stores Pulumi's state." : ""}`,
       );
     });
 }

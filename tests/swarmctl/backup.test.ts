@@ -82,6 +82,48 @@ describe("swarmctl backup run", () => {
   });
 });
 
+describe("swarmctl backup verify", () => {
+  const newest = `${cluster}/2026-12-23T21-00-00Z.age`;
+  const manager = new FakeManager([]);
+  const project = new TestProject();
+  let port = 0;
+  before(async () => {
+    const identity = await generateX25519Identity();
+    project.write("key.txt", identity);
+    const encrypted = async (content: string, ...paths: string[]): Promise<string> =>
+      encryptArchive(await packArchive(paths.map((path) => ({ path, content: Buffer.from(content) }))), [
+        await identityToRecipient(identity),
+      ]);
+    const answers = Object.entries({
+      "list-complete": `${backup}\n`,
+      "agent.cjs list": `${backup}\n${newest}\n`,
+      [beside]: await encrypted('{"deployment":{}}', "pulumi-state.json"),
+      [newest]: await encrypted("", "certificates/swarm-node.key", "certificates/swarm-node.crt"),
+      unshare: '{"nodes":1,"services":1,"networks":1,"secrets":1,"configs":1}',
+    });
+    manager.commandOutput = (command) => answers.find(([part]) => command.includes(part))?.[1] ?? "";
+    project.setOutputs(outputsOf(cluster, {}));
+    port = await manager.start();
+  });
+  after(() => {
+    manager.stop();
+  });
+
+  for (const [what, words, isDrill] of [
+    ["checks the newest backup and the newest state, which counts as a drill", [], true],
+    ["does not count a backup without Pulumi's state as a drill", [newest], false],
+  ] as const)
+    it(what, async () => {
+      manager.changes.length = 0;
+      const options = ["--stack=prod", `--identity=${join(project.folder, "key.txt")}`];
+      const verb = ["backup", "verify", ...words, ...options];
+      const { code, stdout, stderr } = await project.runInProcess(verb, {}, { "192.0.2.1": port });
+      expect(code, stderr).to.equal(0);
+      expect(stdout.includes("RESOURCES")).to.equal(isDrill);
+      expect(manager.changes.some((change) => change.includes("note-drill"))).to.equal(isDrill);
+    });
+});
+
 describe("swarmctl cluster restore", function () {
   this.timeout(60_000);
   const [first = "", ...others] = outputsOf(cluster, {}).access.managers.map(({ name }) => name);

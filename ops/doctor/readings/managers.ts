@@ -34,10 +34,10 @@ export interface ManagerFacts extends ProbeResults {
   /** True if Docker waits for the swarm's unlock key. */
   readonly isLocked: boolean;
   /**
-   * When the newest backup was made, and when one was last verified, in milliseconds since 1970; 0 if the service does
-   * not know. Undefined if it does not answer on this manager.
+   * Times of the newest backup, the newest one with Pulumi's state, the last verification and the start of the backups,
+   * in milliseconds since 1970; 0 if there is none. Undefined if the service does not answer on this manager.
    */
-  readonly backups: { readonly newest: number; readonly drill: number } | undefined;
+  readonly backups: Readonly<Record<"newest" | "state" | "drill" | "start", number>> | undefined;
   /** Output of `holderScript`; undefined without keepalived. */
   readonly holder: string | undefined;
 }
@@ -97,7 +97,7 @@ echo "time $(date +%s%3N)"
 /** Asks the backup service on this manager for its metrics (ops/recovery/agent.ts). */
 const backupScript = `agent=$(docker ps --quiet --filter label=com.docker.swarm.service.name=backup_agent | head -n 1)
 [ -z "$agent" ] || nsenter -t "$(docker inspect -f '{{.State.Pid}}' "$agent")" -n curl -s -m 5 http://127.0.0.1:9103/ |
-  sed -n -e 's/^swarm_backup_timestamp_seconds /backup /p' -e 's/^swarm_backup_drill_timestamp_seconds /drill /p'`;
+  sed -n -e 's/^swarm_backup_timestamp_seconds /backup /p' -e 's/^swarm_backup_\\([a-z]*\\)_timestamp_seconds /backup-\\1 /p'`;
 
 /**
  * Parses the output of the script.
@@ -113,6 +113,7 @@ export function parseManager(name: string, text: string, arrivedAt: number): Man
     if (Number.isNaN(first)) throw new OperationError(`${name}: the manager does not report "${key}".`);
     return [first, second];
   };
+  const time = (key: string): number => Number(all(key)[0]?.[0] ?? 0) * 1000;
   const certificateEnd = (key: string): number => {
     const [content = ""] = all(key)[0] ?? [];
     if (content === "") throw new OperationError(`${name}: the manager has no swarm certificate ("${key}").`);
@@ -138,7 +139,12 @@ export function parseManager(name: string, text: string, arrivedAt: number): Man
     backups:
       all("backup").length === 0
         ? undefined
-        : { newest: numbers("backup")[0] * 1000, drill: numbers("drill")[0] * 1000 },
+        : {
+            newest: time("backup"),
+            state: time("backup-state"),
+            drill: time("backup-drill"),
+            start: time("backup-start"),
+          },
     holder: all("holder")[0]?.join(" "),
     ...parseProbes(text),
   };

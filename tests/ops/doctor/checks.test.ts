@@ -67,7 +67,9 @@ const on = (name: string, ...run: string[]): Remedy => ({ on: name, run });
 const backups = (changes: Partial<NonNullable<ManagerFacts["backups"]>>): Partial<Facts> => ({
   ...outputs({ stacks: { backup: ["backup_agent"] } }),
   managers: [
-    managerFacts(first, { backups: { newest: now - hours, drill: now - 2 * days, ...changes } }),
+    managerFacts(first, {
+      backups: { newest: now - hours, state: now - days, drill: now - 2 * days, start: now - 9 * days, ...changes },
+    }),
     managerFacts(second),
   ],
 });
@@ -323,7 +325,13 @@ const rows: readonly (readonly [check: string, facts: Partial<Facts>, saw: strin
     "correct the cause, then run `swarmctl certs renew shop.example www.shop.example`",
   ],
   ["backups", backups({ newest: now - 4 * hours }), "4.0 hours ago", "docker service logs --tail 20 backup_agent"],
-  ["backup-drill", backups({ drill: 0 }), "none", "swarmctl backup verify --identity=FILE"],
+  ["backup-state", backups({ state: now - 3 * days }), "72.0 hours ago", "swarmctl backup run"],
+  [
+    "backup-drill",
+    backups({ drill: 0 }),
+    "none since the backups began 216.0 hours ago",
+    "swarmctl backup verify --identity=FILE",
+  ],
   ["cloud", missing("cloud"), "it is silent", "openstack token issue, with the same OS_CLOUD"],
   [
     "servers",
@@ -380,7 +388,7 @@ const rows: readonly (readonly [check: string, facts: Partial<Facts>, saw: strin
 ];
 
 /** These find nothing in the healthy cluster that they could look at. */
-const skipped = ["autoscaler-pause", "backups", "backup-drill"];
+const skipped = ["autoscaler-pause", "backups", "backup-state", "backup-drill"];
 
 describe("the checks of swarmctl doctor", () => {
   it("are 30 at least, each with its own name and a case here", () => {
@@ -421,7 +429,13 @@ describe("the checks of swarmctl doctor", () => {
     const statuses = checks
       .filter(({ name }) => name.startsWith("backup"))
       .map((check) => runCheck(check, { ...healthy, ...backups({}) }).status);
-    expect(statuses).to.deep.equal(["ok", "ok"]);
+    expect(statuses).to.deep.equal(["ok", "ok", "ok"]);
+  });
+
+  it("accept that new backups are not verified yet, and say so", () => {
+    const drill = checks.find(({ name }) => name === "backup-drill") ?? expect.fail("no check backup-drill");
+    const { observations } = runCheck(drill, { ...healthy, ...backups({ drill: 0, start: now - days }) });
+    expect(observations).to.deep.equal([{ saw: "none since the backups began 24.0 hours ago" }]);
   });
 
   it("are skipped with the reason if a part that they need is missing", () => {
@@ -442,6 +456,7 @@ describe("the checks of swarmctl doctor", () => {
     const rules = rulesOf("cluster.yml");
     expect(rulesOf("backup.yml"))
       .to.include(`> ${backupLimits.hours} * 3600`)
+      .and.include(`> ${backupLimits.stateDays} * 86400`)
       .and.include(`> ${backupLimits.drillDays} * 86400`);
     const threshold = (alert: string): number =>
       parseInt(new RegExp(`alert: ${alert}\\n[^]*?threshold: "?(\\d+)`).exec(rules)?.[1] ?? "");

@@ -29,7 +29,7 @@ const programs = {
 esac`,
   curl: `case "$*" in
 *docker.sock*) echo '{"Swarm":{"LocalNodeState":"locked"}}' ;;
-*:9103/) printf '# TYPE x gauge\\nswarm_backup_timestamp_seconds 1767225600\\nswarm_backup_drill_timestamp_seconds 0\\n' ;;
+*:9103/) printf '# TYPE x gauge\\nswarm_backup_timestamp_seconds 1767225600\\nswarm_backup_drill_timestamp_seconds 0\\nswarm_backup_state_timestamp_seconds 2\\nswarm_backup_start_timestamp_seconds 1\\n' ;;
 *) printf 200 ;;
 esac`,
   systemctl: 'shift; for unit; do [ "$unit" = swarm-overlays ] && echo failed || echo active; done',
@@ -138,7 +138,7 @@ describe("managerScript", () => {
       unheldPackages: ["runc"],
       needsReboot: true,
       isLocked: true,
-      backups: { newest: 1_767_225_600_000, drill: 0 },
+      backups: { newest: 1_767_225_600_000, state: 2000, drill: 0, start: 1000 },
       ports: [
         { port: 1, isOpen: false },
         { port, isOpen: true },
