@@ -51,6 +51,8 @@ export function createHttpsStack(
               access: shared.access,
               spec: {},
               secrets: { [certificatesVariable]: tlsCertificates, [sealingVariable]: secret },
+              // a restored swarm lacks the stack, and has the certificates of its backup or none
+              repair: shared.repairs.stacks.get("tls"),
             },
             child({ dependsOn: [overlay], deletedWith: shared.cluster }),
           ),

@@ -2,7 +2,7 @@ import type * as command from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
 import { ingressFiles } from "../cloudinit/ingress";
 import type { Settings } from "../settings/schema";
-import type { IngressSpec } from "../settings/specs";
+import type { IngressSpec, Repairs } from "../settings/specs";
 import { virtualAddressOf } from "./manager-node";
 import type { ClusterPlan } from "./plan";
 import { createSwarmCommand } from "./swarm-command";
@@ -10,6 +10,8 @@ import { createSwarmCommand } from "./swarm-command";
 export interface IngressHolderArgs {
   readonly settings: Settings;
   readonly plan: ClusterPlan;
+  /** The parts of the swarm that this update repairs. A rebuilt manager has the files of its first boot. */
+  readonly repairs: Repairs;
   /** Access to the cluster; secret. */
   readonly access: pulumi.Input<string>;
 }
@@ -23,7 +25,7 @@ export interface IngressHolderArgs {
  */
 export function createIngressHolder(
   name: string,
-  { settings, plan, access }: IngressHolderArgs,
+  { settings, plan, repairs, access }: IngressHolderArgs,
   opts: pulumi.CustomResourceOptions,
 ): command.local.Command | undefined {
   if (settings.ingressMode !== "vip") return undefined;
@@ -40,5 +42,6 @@ export function createIngressHolder(
     })),
     deadlineSeconds: settings.deadlines.stackReadyMinutes * 60,
   };
-  return createSwarmCommand(name, { create: "hold-ingress", access, spec: { ...spec } }, opts);
+  const [repair] = plan.managers.flatMap(({ place }) => repairs.nodes.get(place.name) ?? []);
+  return createSwarmCommand(name, { create: "hold-ingress", access, spec: { ...spec }, repair }, opts);
 }

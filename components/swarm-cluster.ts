@@ -185,7 +185,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
   }
 
   private createIngress(
-    { settings, plan }: ClusterSpec,
+    { settings, plan, repairs }: ClusterSpec,
     { network, firewall, identity }: Foundation,
     access: pulumi.Output<string>,
     managers: readonly pulumi.Resource[],
@@ -193,7 +193,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     const name = `${settings.clusterName}-ingress`;
     const holder = createIngressHolder(
       `${name}-holder`,
-      { settings, plan, access },
+      { settings, plan, repairs, access },
       this.child({ dependsOn: [...managers], deletedWith: firewall.anchor }),
     );
     return {
