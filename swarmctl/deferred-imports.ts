@@ -21,6 +21,8 @@ export const loadSides = () => require("../ops/openstack/read-sides") as typeof 
 export const loadPatchCluster = () =>
   require("../ops/patch/patch-cluster") as typeof import("../ops/patch/patch-cluster");
 export const loadArchive = () => require("../ops/recovery/archive") as typeof import("../ops/recovery/archive");
+export const loadBackupStore = () =>
+  require("../ops/recovery/backup-store") as typeof import("../ops/recovery/backup-store");
 export const loadBackups = () => require("../ops/recovery/backups") as typeof import("../ops/recovery/backups");
 export const loadBootCopy = () => require("../ops/recovery/boot-copy") as typeof import("../ops/recovery/boot-copy");
 export const loadDataDisks = () => require("../ops/recovery/data-disks") as typeof import("../ops/recovery/data-disks");
@@ -33,6 +35,7 @@ export const loadRestore = () =>
   require("../ops/recovery/restore-cluster") as typeof import("../ops/recovery/restore-cluster");
 export const loadLocks = () => require("../ops/stack-state/locks") as typeof import("../ops/stack-state/locks");
 export const loadOutputs = () => require("../ops/stack-state/outputs") as typeof import("../ops/stack-state/outputs");
+export const loadState = () => require("../ops/stack-state/state") as typeof import("../ops/stack-state/state");
 export const loadPause = () =>
   require("../ops/swarm/autoscaler-pause") as typeof import("../ops/swarm/autoscaler-pause");
 export const loadAvailability = () =>

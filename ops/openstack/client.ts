@@ -69,9 +69,14 @@ export class OpenStack {
     return found;
   }
 
-  /** Runs an action of Nova on a server, e.g. `{ reboot: { type: "HARD" } }`. */
-  async act(serverId: string, action: unknown): Promise<void> {
-    await this.send("POST", "compute", `/servers/${serverId}/action`, action);
+  /**
+   * Runs an action of Nova on a server, e.g. `{ reboot: { type: "HARD" } }`.
+   *
+   * @param microversion of the Compute API. Default: the oldest.
+   */
+  async act(serverId: string, action: unknown, microversion?: string): Promise<void> {
+    const headers = microversion === undefined ? {} : { "OpenStack-API-Version": `compute ${microversion}` };
+    await this.send("POST", "compute", `/servers/${serverId}/action`, action, [], headers);
   }
 
   /** Returns the text at a path. */

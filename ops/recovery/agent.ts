@@ -172,7 +172,7 @@ const verbs: Readonly<Record<string, (store: BackupStore, name: string) => Promi
 };
 
 async function main(verb?: string, name = ""): Promise<void> {
-  const store = bucket === undefined ? folderStore(BACKUP_FOLDER) : await bucketStore(bucket, KEY_FILE);
+  const store = bucket === undefined ? folderStore(BACKUP_FOLDER) : bucketStore(bucket, readFileSync(KEY_FILE, "utf8"));
   if (verb === undefined) return serve(store);
   const run = verbs[verb];
   if (run === undefined) throw new OperationError(`${verb}: unknown; use ${Object.keys(verbs).join(", ")}.`);

@@ -1,4 +1,3 @@
-import { readFile } from "node:fs/promises";
 import { AwsClient } from "aws4fetch";
 import { OperationError } from "../errors";
 import type { Backend } from "../stack-state/backend";
@@ -27,10 +26,10 @@ const answerSeconds = 120;
 /**
  * Opens a bucket. AWS's own client, which the program uses elsewhere, is larger than a config of the swarm may be.
  *
- * @param keyFile file with the key, in the format of AWS's shared credentials file.
+ * @param credentials the key, in the format of AWS's shared credentials file.
  */
-export async function bucketStore({ url, region }: Bucket, keyFile: string): Promise<BackupStore> {
-  const ask = requestsTo({ url, region }, await readFile(keyFile, "utf8"));
+export function bucketStore({ url, region }: Bucket, credentials: string): BackupStore {
+  const ask = requestsTo({ url, region }, credentials);
   return {
     list: async (prefix) => {
       const names: string[] = [];

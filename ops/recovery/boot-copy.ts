@@ -20,7 +20,7 @@ const bootSeconds = 540;
  * Boots the copy on standard input, a tar archive in base64, with its own engine. The engine has no network, so
  * tasks of the copy can do nothing, and its data is in memory. It ends with the script.
  */
-const script = `set -eu
+const bootScript = `set -eu
 mount -t tmpfs -o mode=700 tmpfs /run
 mkdir -p /run/copy/data/swarm
 base64 -d | tar -xz -C /run/copy/data/swarm
@@ -34,8 +34,9 @@ until docker version >/dev/null 2>&1; do
   kill -0 $! || { tail -n 5 log >&2; exit 1; }
   sleep 1
 done
-docker swarm init --force-new-cluster --advertise-addr 127.0.0.1 >/dev/null
-count() { docker "$@" --quiet | wc -l; }
+docker swarm init --force-new-cluster --advertise-addr 127.0.0.1 >/dev/null`;
+
+const countScript = `count() { docker "$@" --quiet | wc -l; }
 printf '{"nodes":%d,"services":%d,"networks":%d,"secrets":%d,"configs":%d}' "$(count node ls)" "$(count service ls)" \\
   "$(count network ls --filter scope=swarm)" "$(count secret ls)" "$(count config ls)"`;
 
@@ -48,11 +49,25 @@ printf '{"nodes":%d,"services":%d,"networks":%d,"secrets":%d,"configs":%d}' "$(c
  * @throws OperationError when Docker cannot start from it.
  */
 export async function bootCopy(
-  { run }: Pick<RaftManager, "run">,
+  manager: Pick<RaftManager, "run">,
   archive: Buffer,
   unlockKeys: readonly string[] = [],
 ): Promise<SwarmContents> {
-  const isolated = `exec timeout ${bootSeconds} unshare --mount --net --pid --fork --kill-child --mount-proc sh -c ${quote(script)}`;
-  const opened = await openArchive(archive, unlockKeys);
-  return contents.parse(JSON.parse(await run(isolated, opened.toString("base64"))));
+  return contents.parse(JSON.parse(await runInCopy(manager, archive, unlockKeys, countScript)));
+}
+
+/**
+ * Boots a backup as `bootCopy` does, and runs a script against its engine. The script starts in the folder with
+ * `docker.sock` and `data`, and `$!` is the engine's process.
+ *
+ * @returns the output of the script.
+ */
+export async function runInCopy(
+  { run }: Pick<RaftManager, "run">,
+  archive: Buffer,
+  unlockKeys: readonly string[],
+  script: string,
+): Promise<string> {
+  const isolated = `exec timeout ${bootSeconds} unshare --mount --net --pid --fork --kill-child --mount-proc sh -c ${quote(`${bootScript}\n${script}`)}`;
+  return run(isolated, (await openArchive(archive, unlockKeys)).toString("base64"));
 }

@@ -133,6 +133,18 @@ export function parsePending(text: string): PendingCreate[] {
     .map(({ resource: { type, inputs = {} } }) => ({ type, inputs }));
 }
 
+/** The field that marks a secret in a state (sdk/go/common/resource/sig). */
+const secret = z.object({ "4dabf18193072939515e22adb298388d": z.string(), plaintext: z.string() });
+
+/** Reads the resources from a state that was exported with `--show-secrets`. Secrets become ordinary values. */
+export function parseStateWithSecrets(text: string): StateResource[] {
+  const reveal = (_: string, value: unknown): unknown => {
+    const plaintext = secret.safeParse(value).data?.plaintext;
+    return plaintext === undefined ? value : JSON.parse(plaintext, reveal);
+  };
+  return exportSchema.parse(JSON.parse(text, reveal)).deployment.resources ?? [];
+}
+
 /** Reads the resources from an exported state. */
 export function parseState(text: string): StateResource[] {
   return exportSchema.parse(JSON.parse(text)).deployment.resources ?? [];

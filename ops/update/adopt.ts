@@ -14,6 +14,7 @@ import { listMarked } from "../openstack/remove-leftovers";
 import { serialGroups, newestUpdate } from "../openstack/update-serial";
 import { errorLine, runPulumi, type StackPlace } from "../pulumi/run";
 import { lockHolderIn } from "../stack-state/locks";
+import { overlayNetworkType } from "../resource-types";
 import { parseState } from "../stack-state/state";
 
 export interface AdoptOptions {
@@ -87,6 +88,22 @@ export async function adopt({ cluster, groups, environment, pulumi, say }: Adopt
   const newest = newestUpdate(serialGroups(cluster, marked));
   const consent = [environment[consentVariable] ?? "", ...(newest === undefined ? [] : [`behind=${newest.number}`])];
   return { workerSets, environment: { ...environment, [consentVariable]: consent.join(" ").trim() } };
+}
+
+/**
+ * Makes the state refer to the shared networks of a restored swarm. They have other ids if the backup is from another
+ * cluster, or older than a repair. An update cannot replace them, because services use them.
+ */
+export async function adoptNetworks(
+  networks: readonly { readonly Id: string; readonly Name: string }[],
+  pulumi: AdoptOptions["pulumi"],
+): Promise<void> {
+  const exported = await pulumi(["stack", "export"]);
+  const text = parseState(exported).reduce((result, { type, id, inputs }) => {
+    const restored = type === overlayNetworkType ? networks.find(({ Name }) => Name === inputs?.["name"]) : undefined;
+    return id === undefined || restored === undefined ? result : result.replaceAll(`"${id}"`, `"${restored.Id}"`);
+  }, exported);
+  if (text !== exported) await importState(text, pulumi);
 }
 
 /** Reads the state's cloud resources again, and forgets those that the cloud no longer has. */

@@ -44,15 +44,21 @@ export function addClusterRecover(parent: Command, terminal: Terminal): void {
       ),
     )
     .action(async (name, { lost = [], lockTimeout, stack, project }) => {
-      await recover(terminal.cluster({ name, stack, project }), lost, lockTimeout, terminal);
+      await recover(terminal.cluster({ name, stack, project }), { lost, lockTimeout }, terminal);
     });
 }
 
+interface RecoverOptions {
+  readonly lost: readonly string[];
+  readonly lockTimeout: number | undefined;
+  /** True to run an update even if no node is missing. Default: false. */
+  readonly mustUpdate?: boolean;
+}
+
 /** Makes one manager the only one, then adds the others again by updates. */
-async function recover(
+export async function recover(
   cluster: Cluster,
-  lost: readonly string[],
-  lockTimeout: number | undefined,
+  { lost, lockTimeout, mustUpdate = false }: RecoverOptions,
   terminal: Terminal,
 ): Promise<void> {
   const outputs = await clusterOutputs(cluster, terminal.environment);
@@ -72,7 +78,7 @@ async function recover(
     await rollout.whenFree(() => replace(manager, rollout, upCommand(cluster), false, terminal));
   }
   // each replacement is an update, which also lets the others join
-  if (gone.length === 0 && (wasLost || apart.length > 0 || (await hasAbsentNodes(outputs)))) {
+  if (gone.length === 0 && (mustUpdate || wasLost || apart.length > 0 || (await hasAbsentNodes(outputs)))) {
     terminal.say("running an update, so that all nodes join the swarm again.");
     const rollout = rolloutOf([]);
     await rollout.whenFree(() => rollout.update());

@@ -8,6 +8,7 @@ import { configureBackup } from "./support/backup";
 import { nameOf, secondsUntil } from "./support/faults";
 import { cloud, lab, servers } from "./support/lab";
 import { onManager } from "./support/on-manager";
+import { signalServers } from "./support/power";
 import { refusal, say } from "./support/run";
 import { labConfiguration, LabStack } from "./support/stack";
 import { reportFailures } from "./support/suite";
@@ -79,4 +80,56 @@ describe("Backup and recovery on the lab", () => {
     await cluster.pulumi("preview", "--expect-no-changes");
     await swarmctl(cluster, "cluster", "status", "lab", "--stack=lab");
   });
+
+  // alone: --grep 'backs itself up|disks of all managers'
+  it("loses the disks of all managers, and has everything again by one command", async () => {
+    const { access, nodes, demoUrl = "" } = await cluster.outputs();
+    const names = nodes.map(({ name }) => name);
+    await onManager(access, createApplication(names));
+    const before = await onManager(access, describeSwarm);
+    await swarmctl(cluster, "backup", "run", "--stack=lab");
+    // nothing but the rebuild starts them again, and that erases their disks
+    const managers = access.managers.map(({ name }) => name);
+    await signalServers(managers, "SIGKILL");
+    const options = [`--identity=${identityFile}`, "--rebuild", "--stack=lab"];
+    const { seconds } = await swarmctl(cluster, "cluster", "restore", ...options);
+    say(`the disks of all managers are lost: restored after ${Math.round(seconds)} s`);
+    expect(await onManager(access, describeSwarm)).to.equal(before);
+    const reachable = (await cluster.nodes()).filter(isReachable).map(nameOf);
+    expect(reachable).to.have.members(managers);
+    await secondsUntil("the published port to answer on a new manager", 5, async () =>
+      (await onManager(access, "curl -sS -m 10 http://127.0.0.1:18080/")).includes("Hostname"),
+    );
+    expect((await fetch(demoUrl, { signal: AbortSignal.timeout(60_000) })).status).to.equal(200);
+    await cluster.pulumi("preview", "--expect-no-changes");
+    await swarmctl(cluster, "cluster", "status", "lab", "--stack=lab");
+    await onManager(access, removeApplication(names));
+  });
 });
+
+/** A script that creates one of each thing that a restore has to bring back. It accepts leftovers of a failed run. */
+function createApplication(nodes: readonly string[]): string {
+  const uses = "--network restored --network proxy --secret restored --config restored --publish 18080:80";
+  return `set -e
+for node in ${nodes.join(" ")}; do docker node update --label-add "restored=$node" "$node"; done
+docker service inspect restored >/dev/null 2>&1 && exit
+for kind in secret config; do docker $kind inspect restored || echo content | docker $kind create restored -; done
+docker network inspect restored || docker network create --driver overlay restored
+image=$(docker service inspect demo_whoami --format '{{.Spec.TaskTemplate.ContainerSpec.Image}}')
+docker service create --detach --name restored --label a=b --constraint node.role==worker ${uses} "$image"`;
+}
+
+function removeApplication(nodes: readonly string[]): string {
+  return `set -e
+for node in ${nodes.join(" ")}; do docker node update --label-rm restored "$node"; done
+docker service rm restored
+for kind in secret config network; do docker $kind rm restored || true; done`;
+}
+
+/** Prints what must be the same after a restore. The platform is deployed again, so only its names stay. */
+const describeSwarm = `set -e
+docker info --format '{{.Swarm.Cluster.ID}}'
+docker service ls --format '{{.Name}} {{.Ports}}' | sort
+docker network ls --filter scope=swarm --format '{{.Name}} {{.ID}}' | sort
+for kind in service secret config; do docker $kind inspect restored --format '{{.ID}} {{json .Spec}}'; done
+docker node inspect $(docker node ls --quiet) --format '{{.Description.Hostname}} {{json .Spec}}' | sort`;

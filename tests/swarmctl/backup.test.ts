@@ -5,6 +5,8 @@ import { join } from "node:path";
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { expect } from "chai";
 import { encryptArchive, packArchive, unpackArchive } from "../../ops/recovery/archive";
+import { overlayNetworkType } from "../../ops/resource-types";
+import { clusterOutput } from "../../settings/outputs";
 import { FakeCloud } from "../support/fake-cloud";
 import { FakeManager, outputsOf, swarmNode } from "../support/swarm";
 import { TestProject, type Result } from "../support/swarmctl";
@@ -127,7 +129,8 @@ describe("swarmctl backup verify", () => {
 describe("swarmctl cluster restore", function () {
   this.timeout(60_000);
   const [first = "", ...others] = outputsOf(cluster, {}).access.managers.map(({ name }) => name);
-  const manager = new FakeManager([]);
+  const [second = "", third = ""] = others;
+  const [manager, maker] = [new FakeManager([]), new FakeManager([])];
   const cloud = new FakeCloud({ servers: others.map((name) => ({ id: name, name, metadata: {}, status: "ACTIVE" })) });
   const project = new TestProject();
   let identity = "";
@@ -140,6 +143,7 @@ describe("swarmctl cluster restore", function () {
   });
   after(() => {
     manager.stop();
+    maker.stop();
     cloud.close();
   });
 
@@ -155,12 +159,19 @@ describe("swarmctl cluster restore", function () {
     const files = Object.entries(parts).map(([end, content]) => ({ path: `certificates/swarm-node.${end}`, content }));
     await store(file, await packArchive(files));
   };
+  const ports: Record<string, number> = {};
   const restore = async (file: string, ...words: string[]): Promise<Result> => {
     manager.changes.length = 0;
-    project.setOutputs(outputsOf(cluster, {}));
+    maker.changes.length = 0;
+    const all = outputsOf(cluster, {});
+    const nodes = all.nodes.map((node) => ({ ...node, serverUrn: `urn:${node.name}` }));
+    const resources = [{ urn: "proxy", type: overlayNetworkType, id: "old-id", inputs: { name: "proxy" } }];
+    // the fake Pulumi prints the same for the outputs and the state
+    const stack = { [clusterOutput]: { ...all, nodes }, deployment: { resources } } as never;
+    project.setOutputs(stack, stack, stack);
     const options = ["--stack=prod", `--identity=${join(project.folder, "key.txt")}`, ...words];
     const verb = ["cluster", "restore", join(project.folder, file), ...options];
-    return project.runInProcess(verb, cloud.environment, { "192.0.2.1": port });
+    return project.runInProcess(verb, cloud.environment, { "192.0.2.1": port, ...ports });
   };
 
   it("says that a file is no backup, or that the key is not its own, before it asks for the cluster", async () => {
@@ -191,21 +202,60 @@ describe("swarmctl cluster restore", function () {
     );
   });
 
-  it("refuses while managers may come back with the old swarm, and ends the joins of a rebuilt server", async () => {
+  /** Lets the managers answer as new ones do, and the maker of the backup as a leader once it has the swarm. */
+  const answerAsNew = async (): Promise<void> => {
+    const files = ["crt", "key"].map((end) => ({ path: `certificates/swarm-node.${end}`, content: Buffer.of() }));
+    const node = (Hostname: string, Labels: object) => ({ CreatedAt: "", Spec: { Labels }, Description: { Hostname } });
+    const copy = JSON.stringify({
+      nodes: [
+        { ...node(first, { of: "the maker" }), ManagerStatus: { Addr: "10.20.0.11:2377" } },
+        node("source-manager-az1-0", { disk: "fast", az: "other", "swarm.maintenance": "x" }),
+      ],
+      networks: [{ Id: "new-id", Name: "proxy" }],
+      data: (await packArchive(files)).toString("base64"),
+    });
+    let mark: string | undefined;
+    for (const one of [manager, maker])
+      one.commandOutput = (command) => {
+        mark ??= /echo (\w{64}) >/.exec(command)?.[1];
+        const leads = one === maker && mark !== undefined;
+        const answers = Object.entries({
+          unshare: copy,
+          "json .Swarm": leads
+            ? '{"LocalNodeState":"active","NodeID":"id"}\nquorum\n'
+            : '{"LocalNodeState":"pending","NodeID":""}\nnone\n',
+          "wal-v3-encrypted": "",
+          ControlAvailable: "inactive false\n",
+          ManagerStatus: `id manager ${second} reachable\n`,
+          "docker node ls": "yes\n",
+          'cat "$folder/restoring"': mark ?? "",
+        });
+        return answers.find(([part]) => command.includes(part))?.[1] ?? "/docker/swarm\n";
+      };
+    const Spec = { Role: "manager", Availability: "active", Labels: { az: "az1" } } as const;
+    manager.nodes = [swarmNode(first, { Spec }), swarmNode(second)];
+  };
+
+  it("refuses while managers may come back with the old swarm, or none has the address of the backup", async () => {
     await storeBackup("own.age", "cluster-id");
-    const answers: readonly (readonly [part: string, answer: string])[] = [
-      ["json .Swarm", '{"LocalNodeState":"pending","NodeID":""}\nnone\n'],
-      ["wal-v3-encrypted", ""],
-      ["ControlAvailable", "inactive false\n"],
-      ["docker node ls", "yes\n"],
-    ];
-    manager.commandOutput = (command) => answers.find(([part]) => command.includes(part))?.[1] ?? "/docker/swarm\n";
+    await answerAsNew();
     const refused = await restore("own.age");
     expect([refused.code, manager.changes]).to.deep.equal([1, []]);
     for (const name of others) expect(refused.stderr).to.include(`${name}: does not answer, but its server is ACTIVE`);
     const { code, stderr } = await restore("own.age", ...others.map((name) => `--lost=${name}`));
-    expect(code, stderr).to.equal(0);
-    expect(stderr).to.include(`${first}: runs the restored swarm.`);
+    expect(code, stderr).to.equal(1);
+    expect(stderr).to.include("the backup is from the manager at 10.20.0.11");
+    expect(manager.changes.join("\n")).not.to.include("stop docker");
+  });
+
+  it("restores on the manager that made the backup, and completes an interrupted run", async () => {
+    await storeBackup("own.age", "cluster-id");
+    await answerAsNew();
+    ports["192.0.2.2"] = await maker.start();
+    project.failUpdates("interrupted", { once: true });
+    const failed = await restore("own.age", `--lost=${third}`);
+    expect(failed.code, failed.stderr).to.equal(1);
+    expect(failed.stderr).to.include(`${second}: runs the restored swarm.`);
     const steps = [
       "tar -xz",
       "stop swarm-join",
@@ -214,8 +264,23 @@ describe("swarmctl cluster restore", function () {
       "start docker",
       "force-new",
     ];
-    const found = steps.map((step) => manager.changes.findIndex((change) => change.includes(step)));
+    const found = steps.map((step) => maker.changes.findIndex((change) => change.includes(step)));
     expect(found).to.deep.equal([...found].sort((a, b) => a - b));
     expect(found).not.to.include(-1);
+
+    const { code, stderr } = await restore("own.age", `--lost=${third}`);
+    expect(code, stderr).to.equal(0);
+    expect(maker.changes.join("\n")).to.include('rm -f "$folder/restoring"').and.not.include("stop docker");
+    const changing = project.calls().flatMap((call) => /^(stack import|up)/.exec(call)?.[1] ?? []);
+    expect(changing).to.deep.equal(["stack import", "up", "stack import", "up"]);
+    expect(manager.nodes[0]?.Spec.Labels).to.deep.equal({ az: "az1", disk: "fast" });
+  });
+
+  it("rebuilds nothing while a manager has a swarm", async () => {
+    await storeBackup("another.age", "cluster-id");
+    manager.commandOutput = (command) =>
+      command.includes("json .Swarm") ? '{"LocalNodeState":"active","NodeID":"id"}\nnone\n' : "";
+    const { stderr } = await restore("another.age", "--rebuild");
+    expect([stderr.includes("still in a swarm"), cloud.requests]).to.deep.equal([true, []]);
   });
 });

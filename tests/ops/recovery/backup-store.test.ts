@@ -1,4 +1,4 @@
-import { mkdtempSync, writeFileSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -32,11 +32,10 @@ const server = createServer((request, response) => {
 });
 
 describe("the stores of backups", () => {
-  const stores: Record<string, () => Promise<BackupStore>> = {
-    "a folder": () => Promise.resolve(folderStore(folder)),
+  const stores: Record<string, () => BackupStore> = {
+    "a folder": () => folderStore(folder),
     "a bucket": () => {
-      const key = join(folder, "key");
-      writeFileSync(key, "[default]\naws_access_key_id = an-id\naws_secret_access_key = a-key\n");
+      const key = "[default]\naws_access_key_id = an-id\naws_secret_access_key = a-key\n";
       const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/backups`;
       return bucketStore({ url, region: "here" }, key);
     },
@@ -51,7 +50,7 @@ describe("the stores of backups", () => {
 
   for (const [what, open] of Object.entries(stores)) {
     it(`keep, list and delete texts in ${what}`, async () => {
-      const store = await open();
+      const store = open();
       const names = ["a", "b", "c", "d", "e"].map((name) => `test/${name}.age`);
       for (const name of [...names, "other/a.age"]) await store.write(name, `text of ${name}`);
       expect([...(await store.list("test/"))].sort()).to.deep.equal(names);
@@ -64,7 +63,7 @@ describe("the stores of backups", () => {
 
   it("sign requests to a bucket with its key, and say why one fails", async () => {
     expect([...signatures]).to.deep.equal(["AWS4-HMAC-SHA256 Credential=an-id"]);
-    const store = await stores["a bucket"]?.();
+    const store = stores["a bucket"]?.();
     expect(await store?.read("test/none.age").catch(String)).to.match(/\/backups\/test\/none\.age: GET: 404/);
   });
 });

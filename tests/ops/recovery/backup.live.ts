@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { generateIdentity, identityToRecipient } from "age-encryption";
@@ -10,7 +10,7 @@ import { bootCopy } from "../../../ops/recovery/boot-copy";
 import type { AgentSettings } from "../../../ops/recovery/agent";
 import type { Inventory } from "../../../ops/recovery/inventory";
 import { swarmIdOf } from "../../../ops/recovery/manager-key";
-import { restoreSwarm } from "../../../ops/recovery/restore-swarm";
+import { endRestore, restoreSwarm } from "../../../ops/recovery/restore-swarm";
 import { Engines } from "../../support/engines";
 import { Background, freePort } from "../../support/tools";
 import { until } from "../../support/until";
@@ -104,30 +104,72 @@ describe("backups of a swarm, with real engines", () => {
     }
   });
 
-  it("are restored to a new manager, where the other nodes can join again", async () => {
-    const restore = (name: string): Promise<void> =>
-      restoreSwarm({
-        managers: [engines.manager(name)],
-        pools: { overlayPools: [], overlayPrefix: 24 },
-        archive,
-        say: () => undefined,
-      });
-    expect(await restore("m1").catch((error: unknown) => String(error))).to.match(/m1: still in a swarm/);
+  const restore = (isForeign: boolean, ...managers: string[]): Promise<unknown> =>
+    restoreSwarm({
+      managers: managers.map((name) => engines.manager(name)),
+      pools: { overlayPools: [], overlayPrefix: 24 },
+      archive,
+      isForeign,
+      say: () => undefined,
+    });
+  const namesOf = async (kind: string, field = "Name"): Promise<string[]> =>
+    (await engines.run("m2", `docker ${kind} ls --format '{{.${field}}}'`)).split("\n");
+
+  it("are restored at the address of their maker, without the platform, and other managers join again", async () => {
+    const platform = "--label com.docker.stack.namespace=backup";
+    await engines.run("m1", `echo hidden | docker secret create ${platform} backup_key -`);
+    const options = `${platform} --mode global --secret backup_key --no-resolve-image none:1`;
+    await engines.run("m1", `docker service create --detach --name backup_agent ${options}`);
+    await engines.run("m1", "echo record | docker config create --label record=1 swarm-autoscaler -");
+    await engines.run("m2", "docker node update --label-add disk=fast m2");
+    archive = await decryptArchive(await run("m1", "read", await run("m2", "run")), identity);
+    expect(await restore(false, "m1").catch(String)).to.match(/m1: still in a swarm/);
     expect(await swarmIdOf(archive)).to.equal(await engines.run("m1", "docker info --format '{{.Swarm.Cluster.ID}}'"));
     const old = await engines.run("m1", "docker swarm join-token --quiet manager");
     for (const name of names) await engines.stop(name);
+    expect(await restore(false, "new").catch(String)).to.include(`the manager at ${engines.address("m2")}, and`);
+    rmSync(join(engines.folder, "m2", "data", "swarm"), { recursive: true });
+    await engines.start("m2");
     // as a server that was rebuilt does, with the token in its user data, while the other manager accepts connections only
     const listen = `require("node:net").createServer().listen(2377, "${engines.address("m1")}")`;
     const listener = engines.background("m1", process.execPath, "-e", listen);
-    await engines.run("new", `docker swarm join --token ${old} ${engines.address("m1")}:2377 || true`);
-    expect(await engines.run("new", "docker info --format '{{.Swarm.LocalNodeState}}'")).not.to.equal("inactive");
+    await engines.run("m2", `docker swarm join --token ${old} ${engines.address("m1")}:2377 || true`);
+    expect(await engines.run("m2", "docker info --format '{{.Swarm.LocalNodeState}}'")).not.to.equal("inactive");
     await listener.stop();
-    await restore("new");
+    await restore(false, "new", "m2");
+    expect(await namesOf("service")).to.deep.equal(["kept"]);
+    expect(await namesOf("config")).to.have.members(["kept", "swarm-autoscaler"]);
+    expect(await namesOf("node", "Hostname")).to.have.members(names);
+    await engines.join("new", "m2", "manager");
+    await engines.run("new", "echo later | docker config create later -");
+    // an interrupted run continues with this swarm, but a complete one does not
+    await restore(false, "new", "m2");
+    expect(await namesOf("config")).to.include("later");
+    await endRestore([engines.manager("m2")]);
+    expect(await restore(false, "m2").catch(String)).to.match(/m2: still in a swarm/);
+  });
+
+  it("of another cluster are restored without its platform, nodes and records, and with everything else", async () => {
+    await engines.stop("new");
+    await engines.stop("m2");
+    rmSync(join(engines.folder, "m2", "data", "swarm"), { recursive: true });
+    await engines.start("m2");
+    await restore(true, "m2");
+    expect(await engines.run("m2", "docker service ls --format '{{.Name}} {{.Ports}}'")).to.equal(
+      "kept *:8080->80/tcp",
+    );
     expect(
-      await engines.run("new", "docker service inspect kept --format '{{.Spec.TaskTemplate.ContainerSpec.Env}}'"),
+      await engines.run("m2", "docker service inspect kept --format '{{.Spec.TaskTemplate.ContainerSpec.Env}}'"),
     ).to.equal("[PASSWORD=hidden]");
+    expect(await namesOf("secret"))
+      .to.include("kept")
+      .and.not.include("backup_key");
+    expect(await namesOf("config")).to.deep.equal(["kept"]);
+    expect(await namesOf("network")).to.include("kept");
+    expect(await namesOf("node", "Hostname")).to.deep.equal(["m2"]);
+    expect(await engines.run("m2", "docker node inspect self --format '{{.Spec.Labels.disk}}'")).to.equal("fast");
     await engines.start("m1");
     await engines.run("m1", "docker swarm leave --force");
-    await engines.join("m1", "new", "worker");
+    await engines.join("m1", "m2", "worker");
   });
 });
