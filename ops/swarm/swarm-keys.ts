@@ -32,21 +32,41 @@ export function joinTokensOf({ JoinTokens }: SwarmObject): SwarmKeys["joinTokens
   return { manager: JoinTokens.Manager, worker: JoinTokens.Worker };
 }
 
+const allRoles = ["manager", "worker"] as const;
+type Role = (typeof allRoles)[number];
+
+/** Docker does not record when it made a token, so a label of the swarm does. */
+function rotationLabel(role: Role): string {
+  return `swarm.${role}-token-rotated`;
+}
+
+/** Milliseconds since 1970, by role. Absent if this program has never rotated the token. */
+export type TokenRotations = Readonly<Partial<Record<Role, number>>>;
+
+/** Returns when this program last rotated each join token. A token that Docker's own command rotated is younger. */
+export function tokenRotationsOf({ Spec }: SwarmObject): TokenRotations {
+  return Object.fromEntries(
+    allRoles
+      .map((role) => [role, Date.parse(Spec.Labels?.[rotationLabel(role)] ?? "")] as const)
+      .filter(([, time]) => !Number.isNaN(time)),
+  );
+}
+
 /**
  * Makes new join tokens. Nodes in the swarm do not need them; the next update gives them to new nodes.
  *
  * @param roles whose tokens. Default: both.
  */
-export async function rotateJoinTokens(
-  access: ClusterAccess,
-  roles: readonly ("manager" | "worker")[] = ["manager", "worker"],
-): Promise<void> {
-  await withManager(access, (manager) =>
-    updateSwarm(manager, (spec) => spec, {
-      rotateManagerToken: roles.includes("manager"),
-      rotateWorkerToken: roles.includes("worker"),
-    }),
-  );
+export async function rotateJoinTokens(access: ClusterAccess, roles: readonly Role[] = allRoles): Promise<void> {
+  await withManager(access, (manager) => rotateTokensOn(manager, roles));
+}
+
+async function rotateTokensOn(manager: DockerNode, roles: readonly Role[]): Promise<void> {
+  const labels = Object.fromEntries(roles.map((role) => [rotationLabel(role), new Date().toISOString()]));
+  await updateSwarm(manager, (spec) => ({ ...spec, Labels: { ...spec.Labels, ...labels } }), {
+    rotateManagerToken: roles.includes("manager"),
+    rotateWorkerToken: roles.includes("worker"),
+  });
 }
 
 /** Turns autolock on or off. */

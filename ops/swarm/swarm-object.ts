@@ -6,6 +6,7 @@ export interface SwarmObject {
   readonly CreatedAt: string;
   readonly Version: { readonly Index: number };
   readonly Spec: {
+    readonly Labels?: Readonly<Record<string, string>> | null;
     readonly Dispatcher?: { readonly HeartbeatPeriod?: number };
     readonly CAConfig?: { readonly NodeCertExpiry?: number; readonly ForceRotate?: number };
     readonly EncryptionConfig?: { readonly AutoLockManagers?: boolean };

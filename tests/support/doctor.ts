@@ -66,6 +66,7 @@ export const healthy = {
     id: outputs.clusterId,
     createdAt: now - 30 * days,
     joinTokens: outputs.joinTokens,
+    tokensRotatedAt: {},
     nodes: outputs.nodes.map(({ name, zone }) => {
       const node = swarmNode(name, { Description: { Hostname: name, Engine: { EngineVersion: "29.8.0" } } });
       return { ...node, Spec: { ...node.Spec, Labels: { az: zone } } };

@@ -89,7 +89,10 @@ describe("swarmctl keys", () => {
     manager.swarm = { CAConfig: { ForceRotate: 3 } };
     const { code, stderr } = await run(project, "rotate", "ca");
     expect(code, stderr).to.equal(0);
-    expect(asked).to.deep.equal(['{"Name":"default"} true true', '{"CAConfig":{"ForceRotate":4}}  ']);
+    expect(asked.map((text) => text.replaceAll(/\d{4}-[\d-]+T[\d:.]+Z/g, "TIME"))).to.deep.equal([
+      '{"Name":"default","Labels":{"swarm.manager-token-rotated":"TIME","swarm.worker-token-rotated":"TIME"}} true true',
+      '{"CAConfig":{"ForceRotate":4}}  ',
+    ]);
   });
 
   it("refuses what could not end, and names the commands for what Pulumi keeps", async () => {

@@ -123,13 +123,10 @@ export const swarmChecks: readonly Check[] = [
       (["manager", "worker"] as const).map((role) => {
         // the outputs have the tokens that the swarm was made with
         const isFirst = swarm.joinTokens[role] === outputs.joinTokens[role];
-        const days = Math.floor((now - swarm.createdAt) / dayMilliseconds);
-        const saw = isFirst ? `${role}: ${days} days old` : `${role}: rotated since the swarm was created`;
-        return observation(
-          saw,
-          !isFirst || days <= tokenDays,
-          `swarmctl keys rotate join-tokens ${outputs.clusterName}`,
-        );
+        const days = Math.floor((now - (swarm.tokensRotatedAt[role] ?? swarm.createdAt)) / dayMilliseconds);
+        // a later rotation with Docker's own command leaves no date
+        const saw = `${role}: ${isFirst ? "" : "up to "}${days} days old`;
+        return observation(saw, days <= tokenDays, `swarmctl keys rotate join-tokens ${outputs.clusterName}`);
       }),
   }),
   check({

@@ -5,7 +5,7 @@ import { readPause, type Pause } from "../../swarm/autoscaler-pause";
 import type { ObservedNetwork } from "../../swarm/drift-finding";
 import { listNodes, type SwarmNodeState } from "../../swarm/nodes";
 import { listOverlays } from "../../swarm/overlay-networks";
-import { joinTokensOf } from "../../swarm/swarm-keys";
+import { joinTokensOf, tokenRotationsOf, type TokenRotations } from "../../swarm/swarm-keys";
 import { inspectSwarm } from "../../swarm/swarm-object";
 import { listed, type ListedCertificate } from "../../tls/renew-certificates";
 import { readCertificates } from "../../tls/certificate-store";
@@ -41,6 +41,7 @@ export interface SwarmFacts {
   /** Milliseconds since 1970. */
   readonly createdAt: number;
   readonly joinTokens: { readonly manager: string; readonly worker: string };
+  readonly tokensRotatedAt: TokenRotations;
   readonly nodes: readonly SwarmNodeState[];
   readonly networks: readonly Overlay[];
   readonly services: readonly SwarmService[];
@@ -70,6 +71,7 @@ export async function readSwarm(manager: DockerNode): Promise<SwarmFacts> {
     id: swarm.ID,
     createdAt: Date.parse(swarm.CreatedAt),
     joinTokens: joinTokensOf(swarm),
+    tokensRotatedAt: tokenRotationsOf(swarm),
     nodes,
     networks: await Promise.all(overlays.map(async (overlay) => inspect(manager, overlay))),
     services,

@@ -425,6 +425,17 @@ describe("the checks of swarmctl doctor", () => {
       expect(runCheck(restarts, { ...healthy, ...swarm({ endedTasks: ended }) }).status).to.equal("ok");
     });
 
+  for (const [tokensRotatedAt, saw] of [
+    [{ manager: now - 183 * days, worker: now - 184 * days }, ["worker: up to 184 days old"]],
+    [{ worker: now }, ["manager: up to 400 days old"]],
+  ] as const)
+    it(`count the age of a join token from its last known rotation: ${saw.join()}`, () => {
+      const age = checks.find(({ name }) => name === "token-age") ?? expect.fail("no check token-age");
+      const rotated = { createdAt: now - 400 * days, joinTokens: { manager: "m", worker: "w" }, tokensRotatedAt };
+      const { observations } = runCheck(age, { ...healthy, ...swarm(rotated) });
+      expect(observations.filter(({ mend }) => mend !== undefined).map((one) => one.saw)).to.deep.equal(saw);
+    });
+
   it("know the age of backups by any manager whose service answers", () => {
     const statuses = checks
       .filter(({ name }) => name.startsWith("backup"))

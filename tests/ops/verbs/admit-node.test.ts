@@ -39,7 +39,7 @@ describe("admit-node", () => {
     );
     expect(changes().slice(1)).to.deep.equal([
       `POST /nodes/id-${second}/update ${JSON.stringify({ Role: "manager", Availability: "active", Labels: { az: "az1" } })}`,
-      'POST /swarm/update {"Name":"default"}',
+      'POST /swarm/update {"Name":"default","Labels":{"swarm.manager-token-rotated":"TIME"}}',
     ]);
     expect(rotated).to.deep.equal(["true", "false"]);
   });

@@ -160,7 +160,7 @@ describe("a repair by admit-node", () => {
     expect(address).to.match(/^command: sudo sh -c .*systemctl start keepalived/);
     expect(rest).to.deep.equal([
       `POST /nodes/id-${second}/update ${labelled("manager", { own: "kept", az: "az1" })}`,
-      'POST /swarm/update {"Name":"default"}',
+      'POST /swarm/update {"Name":"default","Labels":{"swarm.manager-token-rotated":"TIME"}}',
     ]);
   });
 
