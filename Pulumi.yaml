@@ -137,6 +137,9 @@ config:
   autolock:
     description: "Encrypt the swarm's data on the managers' disks. The key is not on these disks (docs/hardening.md). Managers unlock themselves after a restart. Needs the cloud's metadata service. Default: false."
     default: ""
+  rotateWorkerToken:
+    description: "Rotate the workers' join token at the end of each update in which workers have joined, so that the token in their user data is useless (docs/hardening.md). Default: false."
+    default: ""
   hardening:
     description: "Give the nodes and the platform's services fewer rights, and audit changes to Docker's files (docs/hardening.md). An edit makes existing nodes stale. Default: false."
     default: ""

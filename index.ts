@@ -8,7 +8,13 @@ import { managersWithPorts } from "./ops/stack-state/managers";
 import { growthOf, managersAtOnce } from "./ops/openstack/growth";
 import type { StateResource } from "./ops/stack-state/state";
 import { runningWorkers } from "./ops/stack-state/workers";
-import { removeLeftoverNetworks, prepareUpdate, recordCompletedUpdate, readPreviousState } from "./ops/update/prepare";
+import {
+  removeLeftoverNetworks,
+  prepareUpdate,
+  recordCompletedUpdate,
+  readPreviousState,
+  rotateTokenAfterJoins,
+} from "./ops/update/prepare";
 import { imageTag, programFingerprint } from "./ops/update/program";
 import { loadSettings } from "./settings/load";
 import type { ExistingParts } from "./settings/previous";
@@ -60,7 +66,8 @@ export = async (): Promise<Record<string, unknown>> => {
     prepareNetworks: (access, mark) => removeLeftoverNetworks(prepared, name, planned.networks, access, mark),
   });
 
-  return outputsOf(cluster, recordCompletedUpdate(prepared, name, cluster.mark, cluster.parts));
+  const completed = recordCompletedUpdate(prepared, name, cluster.mark, cluster.parts);
+  return outputsOf(cluster, settings.rotateWorkerToken ? rotateTokenAfterJoins(cluster.facts, completed) : completed);
 };
 
 function existingParts(state: readonly StateResource[]): ExistingParts {

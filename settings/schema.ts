@@ -183,6 +183,11 @@ export const settingsShape = {
     .describe(
       "Encrypt the swarm's data on the managers' disks. The key is not on these disks (docs/hardening.md). Managers unlock themselves after a restart. Needs the cloud's metadata service.",
     ),
+  rotateWorkerToken: onOff
+    .default(false)
+    .describe(
+      "Rotate the workers' join token at the end of each update in which workers have joined, so that the token in their user data is useless (docs/hardening.md).",
+    ),
   hardening: onOff
     .default(false)
     .describe(

@@ -61,6 +61,20 @@ export async function rotateJoinTokens(access: ClusterAccess, roles: readonly Ro
   await withManager(access, (manager) => rotateTokensOn(manager, roles));
 }
 
+/**
+ * Makes a new join token for workers if a worker has joined since the last rotation. The swarm knows both times, so a
+ * later call makes up for one that was interrupted.
+ *
+ * @returns true if it made one.
+ */
+export async function rotateUsedWorkerToken(manager: DockerNode): Promise<boolean> {
+  const [swarm, nodes] = await Promise.all([inspectSwarm(manager), listNodes(manager)]);
+  const { worker: rotatedAt = 0 } = tokenRotationsOf(swarm);
+  const isUsed = nodes.some(({ Spec, CreatedAt = "" }) => Spec.Role === "worker" && Date.parse(CreatedAt) > rotatedAt);
+  if (isUsed) await rotateTokensOn(manager, ["worker"]);
+  return isUsed;
+}
+
 async function rotateTokensOn(manager: DockerNode, roles: readonly Role[]): Promise<void> {
   const labels = Object.fromEntries(roles.map((role) => [rotationLabel(role), new Date().toISOString()]));
   await updateSwarm(manager, (spec) => ({ ...spec, Labels: { ...spec.Labels, ...labels } }), {

@@ -1,9 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { readWorkerName } from "../../settings/names";
+import type { ClusterFacts } from "../../settings/outputs";
 import type { WrappedTokens } from "../../settings/specs";
 import { tryOnce, withManager } from "../connection/managers";
 import { messageOf } from "../errors";
-import { joinTokensOf } from "../swarm/swarm-keys";
+import { joinTokensOf, rotateUsedWorkerToken } from "../swarm/swarm-keys";
 import { inspectSwarm } from "../swarm/swarm-object";
 import { serverType } from "../resource-types";
 import { wrapJoinTokens } from "../vault/join-tokens";
@@ -57,5 +58,24 @@ export async function joinTokensForNewWorkers(
   } catch (error) {
     say(`Vault returned no join tokens, so new workers get theirs over SSH: ${messageOf(error)}`);
     return undefined;
+  }
+}
+
+/**
+ * Makes the token in the user data of new workers useless. Call it only when all workers of the update have joined: one
+ * that still boots needs the token. A failure does not fail the update, because the next one tries again.
+ */
+export async function retireWorkerToken(
+  { access, stoppedWorkers = [] }: Pick<ClusterFacts, "access" | "stoppedWorkers">,
+  say: (line: string) => void,
+): Promise<void> {
+  if (stoppedWorkers.length > 0) {
+    say("The workers' join token is not rotated, because stopped workers need it when they start.");
+    return;
+  }
+  try {
+    if (await withManager(access, rotateUsedWorkerToken, tryOnce)) say("Rotated the workers' join token.");
+  } catch (error) {
+    say(`Could not rotate the workers' join token; the next update tries again: ${messageOf(error)}`);
   }
 }

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { clusterAccess } from "../../settings/outputs";
+import { clusterAccess, type ClusterFacts } from "../../settings/outputs";
 import { refusal } from "../../settings/refusal";
 import { leaveReport } from "../../settings/report";
 import { noRepairs, type LeavingManager, type Repairs } from "../../settings/specs";
@@ -23,7 +23,7 @@ import { reconcile } from "../swarm/reconcile";
 import { refuseClosedSsh } from "./closed-ssh";
 import { refuseGoneServers } from "./gone-servers";
 import { previewCloud } from "./preview-cloud";
-import { currentJoinToken, joinTokensForNewWorkers } from "./join-tokens";
+import { currentJoinToken, joinTokensForNewWorkers, retireWorkerToken } from "./join-tokens";
 import type { Preparation, Prepared, PreviousState } from "./preparation";
 import { failedServers, isInitialized, readState, resourceNamed, type StackState } from "../stack-state/state";
 
@@ -226,4 +226,18 @@ export function recordCompletedUpdate(
     await recordEnd(cluster, ownMark, serial, process.env);
     return serial;
   });
+}
+
+/**
+ * Rotates the workers' join token at the end of an update. A preview changes nothing.
+ *
+ * @param serial from `recordCompletedUpdate`: it is known when all workers have joined.
+ * @returns the same number, once this is done.
+ */
+export function rotateTokenAfterJoins(
+  facts: pulumi.Output<ClusterFacts>,
+  serial: pulumi.Output<number>,
+): pulumi.Output<number> {
+  if (pulumi.runtime.isDryRun()) return serial;
+  return serial.apply((number) => facts.apply((known) => retireWorkerToken(known, say)).apply(() => number));
 }

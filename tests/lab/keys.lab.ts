@@ -138,6 +138,26 @@ describe("the keys of a running cluster", () => {
     await cluster.up();
   });
 
+  it("rotates the workers' join token after a join, and leaves nothing to change", async () => {
+    await cluster.up();
+    outputs = await cluster.outputs();
+    const token = async (): Promise<string> => (await withManager(outputs.access, inspectSwarm)).JoinTokens.Worker;
+    const used = await token();
+    const back = cluster.editConfig((config) => {
+      config["swarm:rotateWorkerToken"] = true;
+      Object.assign(config["swarm:workerGroups"] as object, { az1: { min: 2, max: 2 } });
+    });
+    await cluster.up();
+    const rotated = await token();
+    expect(rotated === used, "the token that the worker joined with is valid").to.equal(false);
+    expect((await cluster.outputs()).nodes.filter(({ stale }) => stale)).to.deep.equal([]);
+    await cluster.pulumi("preview", "--expect-no-changes");
+    await cluster.up();
+    expect((await token()) === rotated, "an update without a join keeps the token").to.equal(true);
+    back();
+    await cluster.up();
+  });
+
   it("works without floating IPs of the managers, from a machine that has a route to their network", async () => {
     const { routers } = await (
       await cloud()
