@@ -50,6 +50,12 @@ function isServiceClouds(content: string): boolean {
   }
 }
 
+/** The application credential in a clouds.yaml that `serviceClouds` allows. */
+export function serviceCredential(content: string): Readonly<Record<"id" | "secret" | "authUrl", string>> {
+  const { auth } = cloudsSchema.parse(parse(content)).clouds[serviceCloud];
+  return { id: auth.application_credential_id, secret: auth.application_credential_secret, authUrl: auth.auth_url };
+}
+
 const cloudsWords =
   `the text of a clouds.yaml with one cloud, "${serviceCloud}", ` +
   "of auth_type v3applicationcredential with auth_url, " +

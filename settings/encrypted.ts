@@ -13,6 +13,12 @@ export function holdsEncrypted(value: unknown): boolean {
   );
 }
 
+/** The ciphertexts of all encrypted parts of a value, sorted. */
+export function ciphertextsIn(value: unknown): string[] {
+  if (typeof value !== "object" || value === null) return [];
+  return isEncrypted(value) ? Object.values(value).map(String) : Object.values(value).flatMap(ciphertextsIn).sort();
+}
+
 /**
  * Removes the encrypted parts of a value; undefined if nothing is left. A list with an encrypted item is removed as a
  * whole, because the positions of the other items would change.

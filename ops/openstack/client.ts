@@ -20,7 +20,7 @@ export class OpenStack {
   /** @param credential application credential to log in with. Default: the login in clouds.yaml. */
   static async open(
     environment: NodeJS.ProcessEnv,
-    credential?: { readonly id: string; readonly secret: string },
+    credential?: { readonly id: string; readonly secret: string; readonly authUrl?: string },
   ): Promise<OpenStack> {
     const { auth, ...cloud } = await readCloud(environment);
     const { token, endpoints, projectId, userId } = await login({
@@ -28,6 +28,7 @@ export class OpenStack {
       auth: {
         ...auth,
         ...(credential && {
+          auth_url: credential.authUrl ?? auth.auth_url,
           application_credential_id: credential.id,
           application_credential_secret: credential.secret,
         }),

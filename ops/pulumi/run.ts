@@ -39,6 +39,8 @@ export function pulumiArgv(
 export interface PulumiRun {
   readonly environment: NodeJS.ProcessEnv;
   readonly timeoutSeconds: number;
+  /** Pulumi's standard input, e.g. a secret. Default: none. */
+  readonly input?: string;
   /** Receives Pulumi's output while it runs. */
   readonly onOutput?: (text: string) => void;
   /**
@@ -85,10 +87,12 @@ export async function runPulumi(place: StackPlace, args: readonly string[], opti
   const child = spawn(program, rest, {
     cwd: place.project,
     env: options.environment,
-    stdio: ["ignore", log ?? "pipe", log ?? "pipe"],
+    stdio: [options.input === undefined ? "ignore" : "pipe", log ?? "pipe", log ?? "pipe"],
     detached: true,
   });
   if (log !== undefined) closeSync(log);
+  // if Pulumi ends before it reads, its exit code reports that
+  child.stdin?.on("error", () => undefined).end(options.input);
   if (child.pid !== undefined) options.onStart?.(child.pid);
   const output = new CollectedOutput(options.onOutput);
   const finish = options.log === undefined ? output.takePipes(child) : followFile(options.log, output.takeError);

@@ -6,11 +6,19 @@ import { projectName } from "../../settings/schema";
 import { secretKeys, type SecretKey } from "../../settings/secrets";
 import { pulumiCommand, upCommand } from "../terminal";
 
-/** The keys that `swarmctl keys rotate` changes itself. */
+/** The keys for which `swarmctl keys rotate` makes a new value itself. */
 export const ownKeys = ["login", "hosts", "join-tokens", "ca", "unlock-key"] as const;
 /** All keys of a cluster. The others are settings, and the passphrase of its state. */
 export const allKeys = [...ownKeys, "passphrase", ...secretKeys] as const;
 export type KeyName = (typeof allKeys)[number];
+
+/** The settings whose new value `swarmctl keys rotate` can check, and so takes. */
+const rotatedSettings = ["slackWebhook", "deadMansSwitchUrl", "autoscalerCloud"] as const;
+export type RotatedSetting = (typeof rotatedSettings)[number];
+
+export function isRotatedSetting(key: KeyName): key is RotatedSetting {
+  return rotatedSettings.some((setting) => setting === key);
+}
 
 /** One key of a cluster. */
 export interface ListedKey {
@@ -40,27 +48,27 @@ export function listKeys(
     ca: authorityText(swarm),
     "unlock-key": swarm.isLocked ? "autolock is on" : "none: autolock is off",
   } satisfies Record<(typeof ownKeys)[number], string>;
+  const rotate = (key: KeyName): string[] => [`swarmctl keys rotate ${key} ${outputs.clusterName}`];
+  const changeOf = (key: SecretKey): string[] => {
+    if (key === "autoscalerPassphrase") return rotate("passphrase");
+    return isRotatedSetting(key) ? rotate(key) : commandsFor(key, place);
+  };
   return [
     ...ownKeys.map((key) => ({
       key,
       state: states[key],
-      change:
-        key === "unlock-key" && outputs.unlockKeys === undefined
-          ? []
-          : [`swarmctl keys rotate ${key} ${outputs.clusterName}`],
+      change: key === "unlock-key" && outputs.unlockKeys === undefined ? [] : rotate(key),
     })),
-    { key: "passphrase", state: "encrypts the stack's secrets", change: commandsFor("passphrase", place) },
+    { key: "passphrase", state: "encrypts the stack's secrets", change: rotate("passphrase") },
     ...secretKeys
       .filter((key) => (config[`${projectName}:${key}`] ?? "") !== "")
-      .map((key) => ({ key, state: "a setting", change: commandsFor(key, place) })),
+      .map((key) => ({ key, state: "a setting", change: changeOf(key) })),
   ];
 }
 
-/** The commands that change a key that Pulumi keeps. Each of them asks for the new value, or reads it from a pipe. */
-export function commandsFor(key: "passphrase" | SecretKey, place: StackPlace): string[] {
-  return key === "passphrase"
-    ? [pulumiCommand(place, "stack change-secrets-provider passphrase")]
-    : [pulumiCommand(place, `config set --secret ${pathOf(key)}`), upCommand(place)];
+/** The commands that change a secret setting by hand. The first asks for the new value, or reads it from a pipe. */
+export function commandsFor(key: SecretKey, place: StackPlace): string[] {
+  return [pulumiCommand(place, `config set --secret ${pathOf(key)}`), upCommand(place)];
 }
 
 /** Each registry has its own password. */

@@ -199,8 +199,12 @@ export class TestProject {
     return { code, stdout: terminal.stdout, stderr: terminal.stderr };
   }
 
-  /** Runs the real command. */
-  async swarmctl(words: readonly string[], environment: Readonly<Record<string, string>> = {}): Promise<Result> {
+  /** Runs the real command. @param input its standard input. */
+  async swarmctl(
+    words: readonly string[],
+    environment: Readonly<Record<string, string>> = {},
+    input = "",
+  ): Promise<Result> {
     const env = { ...process.env, ...this.environment(), ...environment };
     return new Promise((resolve) => {
       execFile(
@@ -210,7 +214,7 @@ export class TestProject {
         (error, stdout, stderr) => {
           resolve({ code: error === null ? 0 : Number(error.code ?? -1), stdout, stderr });
         },
-      ).stdin?.end();
+      ).stdin?.end(input === "" ? undefined : input);
     });
   }
 }

@@ -101,10 +101,10 @@ describe("swarmctl keys", () => {
     manager.nodes = names.map((name, index) => swarmNode(name, index === 1 ? { Status: { State: "down" } } : {}));
     expect((await run(project, "rotate", "ca")).stderr).to.include(`${names[1] ?? ""}: not ready`);
     expect(manager.changes).to.deep.equal([]);
-    expect(await run(project, "rotate", "slackWebhook")).to.deep.include({
+    expect(await run(project, "rotate", "backupKey")).to.deep.include({
       code: 2,
       stderr:
-        "slackWebhook: swarmctl cannot create this key. Create a new one where you got it, run `pulumi config set --secret swarm:slackWebhook --stack prod`, then `pulumi up --stack prod`, and delete the old one.\n",
+        "backupKey: swarmctl cannot create this key. Create a new one where you got it, run `pulumi config set --secret swarm:backupKey --stack prod`, then `pulumi up --stack prod`, and delete the old one.\n",
     });
   });
 
@@ -120,6 +120,7 @@ describe("swarmctl keys", () => {
     expect(lines[3]).to.match(/^join-tokens +rotated +/);
     expect(lines[4]).to.match(/^ca +valid until \d{4}-\d\d-\d\d +/);
     expect(lines[5]).to.match(/^unlock-key +none: autolock is off +-$/);
+    expect(lines[6]).to.match(/^passphrase .* swarmctl keys rotate passphrase prod-swarm-alpha$/);
     expect(stdout).not.to.include("SWMTKN");
   });
 });
