@@ -1,4 +1,4 @@
-import { files } from "./files";
+import { files, type WrittenFile } from "./files";
 
 /**
  * What a hardened node has beside the others (docs/hardening.md): the keys of daemon.json, and the files and commands
@@ -17,8 +17,12 @@ export const hardening = {
    * Maximum number of processes in all containers of a node together, so that a fork bomb leaves room for the system.
    */
   containersSlice: "TasksMax=16384\n",
-  files: [
-    { path: "/etc/audit/rules.d/docker.rules", permissions: "0640", content: files.auditRules },
+  files: (dockerFolder: string): WrittenFile[] => [
+    {
+      path: "/etc/audit/rules.d/docker.rules",
+      permissions: "0640",
+      content: files.auditRules.replace("@DOCKER@", dockerFolder),
+    },
     { path: "/usr/local/sbin/swarm-audit", permissions: "0755", content: files.audit },
   ],
   /** Runs last, because a node is of use without it. */

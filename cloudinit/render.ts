@@ -4,6 +4,7 @@ import { hardening } from "./hardening";
 import { ingressFiles, type VipFacts } from "./ingress";
 import { proxyFiles, type ProxyFacts } from "./proxy";
 import type { SshKeyPair } from "./ssh-keys";
+import { userNamespaces } from "./user-namespaces";
 
 /** The user that the program logs in as on every node. */
 export const adminUser = "swarm";
@@ -48,6 +49,8 @@ export interface NodeFacts {
   readonly dockerGigabytes?: number;
   /** True for a node that is hardened (`hardening`). Default: false. */
   readonly isHardened?: boolean;
+  /** True for a worker whose containers run in a user namespace. Default: false. */
+  readonly hasUserNamespaces?: boolean;
   /** IPv6 network of the bridge that leads out of containers. Absent if the node has only IPv4. */
   readonly containerNetwork?: string;
   /** Virtual ingress address; managers only. */
@@ -143,17 +146,29 @@ function writtenFiles(facts: NodeFacts): WrittenFile[] {
     { path: "/usr/local/sbin/swarm-overlays", permissions: "0755", content: files.overlays },
     { path: "/etc/systemd/system/swarm-overlays.service", permissions: "0644", content: files.overlaysUnit },
     { path: "/usr/local/sbin/swarm-reserve", permissions: "0755", content: files.reserve },
-    { path: "/etc/systemd/system/swarm-reserve.service", permissions: "0644", content: files.reserveUnit },
+    { path: "/etc/systemd/system/swarm-reserve.service", permissions: "0644", content: reserveUnit(facts) },
     { path: "/usr/local/sbin/swarm-images", permissions: "0755", content: files.images },
     { path: "/etc/systemd/system/swarm-images.service", permissions: "0644", content: files.imagesUnit },
     { path: "/etc/systemd/system/swarm-images.timer", permissions: "0644", content: files.imagesTimer },
-    ...(facts.isHardened === true ? hardening.files : []),
+    ...(facts.isHardened === true ? hardening.files(dockerFolder(facts)) : []),
+    ...(facts.hasUserNamespaces === true ? userNamespaces.files : []),
     ...(facts.vip === undefined ? [] : ingressFiles(facts, facts.vip)),
     ...(facts.joinToken === undefined
       ? []
       : [{ path: "/etc/swarm/join-token", permissions: "0600", content: facts.joinToken }]),
     ...(facts.vaultAuthority === undefined ? [] : unwrapFiles(facts.vaultAuthority, facts.joinToken)),
   ];
+}
+
+function dockerFolder({ hasUserNamespaces }: NodeFacts): string {
+  return hasUserNamespaces === true ? userNamespaces.dockerFolder : "/var/lib/docker";
+}
+
+/** The unit of swarm-reserve. It names Docker's folder only if that is not the script's default. */
+function reserveUnit({ hasUserNamespaces }: NodeFacts): string {
+  return hasUserNamespaces === true
+    ? files.reserveUnit.replace(/^ExecStart=.*/m, `$& ${userNamespaces.dockerFolder}`)
+    : files.reserveUnit;
 }
 
 /**
@@ -229,6 +244,7 @@ function daemonJson(facts: NodeFacts): string {
       // limits the size of the logs, which `docker logs` can still read
       "log-driver": "local",
       ...(facts.isHardened === true ? hardening.engine : {}),
+      ...(facts.hasUserNamespaces === true ? userNamespaces.engine : {}),
       // up to Docker 26, the firewall for IPv6 is experimental
       ...(facts.containerNetwork === undefined ? {} : { ip6tables: true, experimental: true }),
     },

@@ -8,7 +8,7 @@ import { consulKeysOf } from "./consul-stack";
 import type { Identity } from "./identity";
 import { logStore } from "./logs";
 import type { ManagerQuorum } from "./manager-quorum";
-import { ownZone } from "./membership";
+import { labelsOf } from "./membership";
 import type { SwarmNode } from "./node";
 import { placedGroups, plannedLabels, plannedNetworks } from "./plan";
 import type { Stack } from "./stack";
@@ -91,7 +91,7 @@ function nodeFacts(nodes: readonly SwarmNode[], plan: ClusterSpec["plan"], ident
     zone: node.zone,
     address: node.address,
     ...(node.ipv6Address === undefined ? {} : { ipv6Address: node.ipv6Address }),
-    labels: { ...labels.get(node.place.name), ...ownZone(node) },
+    labels: labelsOf(node, labels.get(node.place.name)),
     stale: node.stale,
     serverUrn: node.server.urn,
     hostKey: identity.publicHostKey(node.place.name),

@@ -37,7 +37,7 @@ export interface SwarmClusterArgs {
    * cannot change.
    */
   readonly previous?: Pick<Previous, "managers" | "managerGroupPolicies" | "joinToken" | "vault"> &
-    Partial<Pick<Previous, "existingManagers" | "logStore">>;
+    Partial<Pick<Previous, "existingManagers" | "logStore" | "workersWithUserNamespaces">>;
   /**
    * Choices that the cluster keeps for life, e.g. its address ranges. Default: those in the state; for a new cluster,
    * those that follow from `settings`.
@@ -82,7 +82,7 @@ const noPrevious: ClusterSpec["previous"] = { managers: [], managerGroupPolicies
 /** Fills in the defaults. Pure. */
 export function completeSpec({ workerSets = {}, stoppedWorkers: stopped, ...args }: SwarmClusterArgs): ClusterSpec {
   const { settings } = args;
-  const { managers, existingManagers = managers, logStore } = args.previous ?? noPrevious;
+  const { managers, existingManagers = managers, logStore, workersWithUserNamespaces } = args.previous ?? noPrevious;
   return {
     secrets: {},
     previous: noPrevious,
@@ -94,7 +94,12 @@ export function completeSpec({ workerSets = {}, stoppedWorkers: stopped, ...args
     prepareNetworks: (access) => access,
     ...args,
     ...(settings.vault === undefined ? {} : { previous: withoutTokens(args.previous) }),
-    plan: planCluster(settings, workerSets, { managers: existingManagers, logStore, stopped }),
+    plan: planCluster(settings, workerSets, {
+      managers: existingManagers,
+      logStore,
+      stopped,
+      workersWithUserNamespaces,
+    }),
   };
 }
 

@@ -43,8 +43,8 @@ export function createManagerNode(
       dockerDisk: settings.dockerDisk,
       ...(settings.keyPair === undefined ? {} : { keyPair: settings.keyPair }),
       serverGroupId: group.id,
-      template: network.mtu.apply((mtu) => templateHash(settings, plan, mtu, planned.flavor, vip)),
-      otherTemplates: network.mtu.apply((mtu) => grownHashes(settings, plan, mtu, planned.flavor, vip)),
+      template: network.mtu.apply((mtu) => templateHash(settings, plan, mtu, planned, vip)),
+      otherTemplates: network.mtu.apply((mtu) => grownHashes(settings, plan, mtu, planned, vip)),
       holdsToken: false,
       userData: userDataOf(
         { settings, plan, identity, mtu: network.mtu },

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Admin } from "../settings/admins";
 import { hostKeyVariable, type NodeSpec, type Repairs } from "../settings/specs";
 import type { Settings } from "../settings/schema";
+import { userNamespacesLabel } from "../settings/user-namespaces";
 import type { DataDisk } from "./data-disk";
 import type { NodeKeys } from "./identity";
 import type { SwarmNode } from "./node";
@@ -13,7 +14,7 @@ export interface MembershipArgs {
   readonly keys: NodeKeys;
   /** People with an account on the node. */
   readonly admins: readonly Admin[];
-  readonly labels: Readonly<Record<string, pulumi.Input<string>>>;
+  readonly labels: pulumi.Input<Readonly<Record<string, string>>>;
   /** Stacks whose global services must run on the node before it counts as ready. Default: none. */
   readonly stacks?: readonly string[];
   /** IPv4 addresses of Consul's servers; empty without Consul. */
@@ -29,9 +30,19 @@ export interface MembershipArgs {
   readonly cluster: pulumi.Resource;
 }
 
-/** The label with the zone that the server runs in. An edit of the group's `zone` does not move existing servers. */
-export function ownZone(node: SwarmNode): Readonly<Record<string, pulumi.Input<string>>> {
-  return { az: node.zone };
+/**
+ * The planned labels of a node, with those that describe its server: an edit of the group's `zone` or `userNamespaces`
+ * does not change existing servers.
+ */
+export function labelsOf(
+  node: SwarmNode,
+  planned: Readonly<Record<string, string>> = {},
+): pulumi.Output<Record<string, string>> {
+  return pulumi.all([node.zone, node.hasUserNamespaces]).apply(([az, hasUserNamespaces]): Record<string, string> => ({
+    ...planned,
+    az,
+    ...(hasUserNamespaces ? { [userNamespacesLabel]: "true" } : {}),
+  }));
 }
 
 function diskSpec({ volume: { id, size } }: DataDisk): pulumi.Output<NonNullable<NodeSpec["dataDisk"]>> {
@@ -55,7 +66,7 @@ export function createMembership(
     address: node.address,
     hostKey: args.keys.hostKey,
     serverId: node.server.id,
-    labels: pulumi.all({ ...args.labels }),
+    labels: args.labels,
     holdsToken: node.holdsToken,
     stacks: [...(args.stacks ?? [])],
     ...(args.consulServers.length === 0 ? {} : { consulServers: [...args.consulServers] }),

@@ -8,6 +8,8 @@ import { Stack, type StackArgs } from "./stack";
 export interface MonitoringStackArgs {
   readonly settings: Settings;
   readonly monitoring: NonNullable<Settings["monitoring"]>;
+  /** True if a worker has user namespaces, or a new one would get them. */
+  readonly usesUserNamespaces: boolean;
   /** The webhook URLs that are configured. */
   readonly secrets: Partial<Readonly<Record<SecretKey, pulumi.Input<string>>>>;
   /** Options of the overlay driver. */
@@ -55,6 +57,7 @@ export function createMonitoringStack(
           logs: logs !== undefined,
           tls: tls !== undefined,
           windowSeconds: autoscale?.windowSeconds ?? defaultWindowSeconds,
+          usesUserNamespaces: args.usesUserNamespaces,
           hooks,
         }),
       ),

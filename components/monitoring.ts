@@ -1,6 +1,7 @@
 import { parseDocument, type Document } from "yaml";
 import type { MonitoringSettings } from "../settings/monitoring";
 import type { SharedNetwork } from "../settings/overlays";
+import { userNamespacesLabel } from "../settings/user-namespaces";
 import { renderCompose } from "./compose";
 import { dashboardJson } from "./dashboards";
 
@@ -37,6 +38,8 @@ export interface MonitoringOptions extends MonitoringSettings {
   readonly logs: boolean;
   /** True to deploy the alert rules for certificates. */
   readonly tls: boolean;
+  /** True to keep cAdvisor away from workers with user namespaces, where it cannot open Docker's socket. Default: false. */
+  readonly usesUserNamespaces?: boolean;
   /** Days for which the swarm's certificate of a node is valid. */
   readonly certificateDays: number;
   /** Window in seconds over which Prometheus averages the utilisation. */
@@ -61,6 +64,10 @@ export function monitoringCompose(read: (path: string) => string, options: Monit
   compose.setIn(memory, `${options.memoryGigabytes}G`);
   for (const [service, image] of Object.entries(options.images)) compose.setIn(["services", service, "image"], image);
   compose.setIn(["networks", "control", "driver_opts"], options.overlay);
+  if (options.usesUserNamespaces === true)
+    compose.setIn(["services", "cadvisor", "deploy", "placement"], {
+      constraints: [`node.labels.${userNamespacesLabel} != true`],
+    });
   if (!options.autoscale) dropConfigs(compose, "prometheus", (name) => name === "rules-autoscaler");
   if (options.consul) {
     addConfig(compose, "prometheus", "rules-consul", "rules/consul.yml");

@@ -4,6 +4,7 @@ import { isAddress } from "../settings/ipv4";
 import { slaacAddress } from "../settings/ipv6";
 import type { NodePlace } from "../settings/names";
 import type { ServerDiskSettings } from "../settings/server-disks";
+import { userNamespacesLabel } from "../settings/user-namespaces";
 
 /** The network that a node's port is created in. */
 export interface ClusterNetworkRef {
@@ -50,6 +51,8 @@ export interface SwarmNodeArgs {
   readonly failedServers: ReadonlySet<string>;
   /** True if the user data contains a join token. */
   readonly holdsToken: boolean;
+  /** True if the user data turns on user namespaces. Default: false. */
+  readonly hasUserNamespaces?: boolean;
   /**
    * Returns a resource that takes the node out of the swarm. The server is then stopped. Default: it runs.
    *
@@ -95,6 +98,8 @@ export class SwarmNode extends pulumi.ComponentResource {
   readonly ipv6Address?: pulumi.Output<string>;
   /** True if the user data of the existing server contains a join token. */
   readonly holdsToken: pulumi.Output<boolean>;
+  /** True if the existing server has user namespaces. */
+  readonly hasUserNamespaces: pulumi.Output<boolean>;
   /** The zone that the server runs in. After an edit of `zone` a new server may be created in another one. */
   readonly zone: pulumi.Output<string>;
   /** True if a new server would have another template, image, zone or server group. */
@@ -110,6 +115,7 @@ export class SwarmNode extends pulumi.ComponentResource {
     if (ipv6 !== undefined) this.ipv6Address = this.port.macAddress.apply((mac) => slaacAddress(ipv6.cidr, mac));
     this.server = this.makeServer(name, args);
     this.holdsToken = this.server.metadata.apply((metadata) => metadata?.["token"] === tokenGiven);
+    this.hasUserNamespaces = this.server.metadata.apply((metadata) => metadata?.[userNamespacesLabel] === "true");
     this.zone = this.server.availabilityZone;
     this.stale = this.differs(args);
     this.registerOutputs({});
@@ -156,6 +162,7 @@ export class SwarmNode extends pulumi.ComponentResource {
           mark: args.mark,
           template: args.template,
           ...(args.holdsToken ? { token: tokenGiven } : {}),
+          ...(args.hasUserNamespaces === true ? { [userNamespacesLabel]: "true" } : {}),
         },
       },
       {

@@ -11,6 +11,7 @@ import { namedRegistry } from "../settings/registries";
 import type { KeptParts } from "../settings/specs";
 import { stoppedWithinLimits, refsOf } from "../settings/stopped-workers";
 import { issuedNames } from "../settings/tls";
+import { groupLabels, groupsWithUserNamespaces } from "../settings/user-namespaces";
 import { monitoringNetwork } from "./monitoring";
 import { chooseStorageManagers } from "./storage-managers";
 
@@ -30,6 +31,8 @@ export interface PlannedWorker {
   /** Labels of the swarm node: az, group, ordinal, the group's own, and those of a data disk. */
   readonly labels: Readonly<Record<string, string>>;
   readonly dataDisk?: DataDiskSettings;
+  /** True if a new server gets user namespaces. Default: false. */
+  readonly hasUserNamespaces?: boolean;
 }
 
 /** All nodes that the cluster should have, and their addresses. */
@@ -46,6 +49,8 @@ export interface ClusterPlan {
   readonly workers: Readonly<Record<string, readonly PlannedWorker[]>>;
   /** Workers whose servers are stopped, by group; empty without `autoscale.stoppedNodes`. */
   readonly stopped: Readonly<Record<string, readonly PlannedWorker[]>>;
+  /** True if a worker has user namespaces, or a new one would get them. */
+  readonly usesUserNamespaces: boolean;
 }
 
 /** Highest VRRP priority of a node that does not own the address (RFC 5798, section 5.2.4). */
@@ -59,6 +64,7 @@ export interface ExistingParts {
   readonly logStore?: string | undefined;
   /** Workers whose servers must be stopped, as far as the limits allow it. */
   readonly stopped?: WorkerSets | undefined;
+  readonly workersWithUserNamespaces?: readonly string[] | undefined;
 }
 
 /**
@@ -95,16 +101,22 @@ export function planCluster(
     workerSets,
     workers: planWorkers(settings, workerSets),
     stopped: planWorkers(settings, stoppedSets),
+    usesUserNamespaces:
+      [...groupsWithUserNamespaces(settings.workerGroups), ...(existing.workersWithUserNamespaces ?? [])].length > 0,
   };
 }
 
 function planWorkers(settings: Settings, sets: WorkerSets): ClusterPlan["workers"] {
   return Object.fromEntries(
-    Object.entries(settings.workerGroups).map(([group, { zone = group, flavor, labels, dataDisk }]) => [
+    Object.entries(settings.workerGroups).map(([group, { zone = group, flavor, labels, dataDisk, userNamespaces }]) => [
       group,
       (sets[group] ?? []).map((ordinal): PlannedWorker => {
         const place = placeWorker(settings.clusterName, group, zone, ordinal);
-        const worker = { place, flavor: flavor ?? settings.workerFlavor };
+        const worker = {
+          place,
+          flavor: flavor ?? settings.workerFlavor,
+          ...(userNamespaces === true ? { hasUserNamespaces: true } : {}),
+        };
         return dataDisk === undefined
           ? { ...worker, labels: { ...labels, ...placeLabels(place) } }
           : { ...worker, dataDisk, labels: { ...labels, ...placeLabels(place), ...diskLabels(place) } };
@@ -215,13 +227,13 @@ export function placedGroups({ workerGroups, workerFlavor }: Settings): Record<
 > {
   return Object.fromEntries(
     Object.entries(workerGroups).map(
-      ([name, { zone = name, flavor = workerFlavor, min, max, labels, priority, dataDisk }]) => [
+      ([name, { zone = name, flavor = workerFlavor, min, max, labels, priority, dataDisk, userNamespaces }]) => [
         name,
         {
           zone,
           min,
           max,
-          labels,
+          labels: groupLabels({ labels, userNamespaces }),
           flavor,
           priority,
           ...(dataDisk === undefined ? {} : { dataDisk: recordedDisk(dataDisk) }),

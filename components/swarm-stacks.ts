@@ -59,7 +59,16 @@ export function createOtherStacks(
   const name = (stack: string): string => `${settings.clusterName}-${stack}`;
   if (settings.monitoring !== undefined) {
     const { image, shared: stack } = context;
-    const args = { settings, monitoring: settings.monitoring, secrets, overlay: options, image, stack };
+    const { usesUserNamespaces } = context.spec.plan;
+    const args = {
+      settings,
+      monitoring: settings.monitoring,
+      usesUserNamespaces,
+      secrets,
+      overlay: options,
+      image,
+      stack,
+    };
     stacks.push(
       createMonitoringStack(name("monitoring"), args, child({ dependsOn: [overlay, ...managers, ...workers] })),
     );

@@ -7,7 +7,7 @@ import { bridgePrefix } from "../settings/network-overlaps";
 import type { Settings } from "../settings/schema";
 import { containerNetwork } from "../settings/special-networks";
 import type { Identity } from "./identity";
-import type { ClusterPlan } from "./plan";
+import type { ClusterPlan, PlannedWorker } from "./plan";
 
 /** What the user data of a cluster's nodes is rendered from. */
 export interface UserDataArgs {
@@ -16,6 +16,8 @@ export interface UserDataArgs {
   readonly identity: Identity;
   /** MTU of the Neutron network, in bytes. */
   readonly mtu: pulumi.Output<number>;
+  /** True for a worker whose containers run in a user namespace. Default: false. */
+  readonly hasUserNamespaces?: boolean;
   /** Join token for the node's role; secret. Absent while there is no swarm. */
   readonly joinToken?: pulumi.Output<string>;
   /** Certificate (PEM) of the authority of Vault's servers. Present if `joinToken` is one that Vault changes for it. */
@@ -34,13 +36,14 @@ export function userDataOf(
   { name, role }: Pick<NodeFacts, "name" | "role">,
   vip?: VipFacts,
 ): (address: pulumi.Output<string>) => pulumi.Output<string> {
-  const { settings, plan, identity, mtu, joinToken, vaultAuthority } = args;
+  const { settings, plan, identity, mtu, joinToken, vaultAuthority, hasUserNamespaces = false } = args;
   return (address) =>
     pulumi
       .all([address, mtu, identity.hostKey(name), identity.adminKey, joinToken])
       .apply(([ownAddress, networkMtu, hostKey, adminKey, token]) =>
         renderUserData({
           ...commonFacts(settings, plan, networkMtu, vip),
+          hasUserNamespaces,
           name,
           role,
           address: ownAddress,
@@ -86,7 +89,7 @@ export function templateHash(
   settings: Settings,
   plan: ClusterPlan,
   mtu: number,
-  flavor: string,
+  { flavor, hasUserNamespaces = false }: Pick<PlannedWorker, "flavor" | "hasUserNamespaces">,
   vip?: VipFacts,
   managers: number = settings.managers,
 ): string {
@@ -94,6 +97,7 @@ export function templateHash(
   const none = { privateKey: "", publicKey: "" };
   const userData = renderUserData({
     ...facts,
+    hasUserNamespaces,
     managers: vip === undefined ? [] : planAddresses(settings.networkCidr, managers).managers,
     name: "",
     role: vip === undefined ? "worker" : "manager",
@@ -113,8 +117,8 @@ export function templateHash(
  * The hashes of managers that are up to date although they were created with another number of managers: `hold-ingress`
  * gives keepalived the current list.
  */
-export function grownHashes(...[settings, plan, mtu, flavor, vip]: Parameters<typeof templateHash>): string[] {
+export function grownHashes(...[settings, plan, mtu, node, vip]: Parameters<typeof templateHash>): string[] {
   return vip === undefined
     ? []
-    : [1, 3, 5, 7].map((managers) => templateHash(settings, plan, mtu, flavor, vip, managers));
+    : [1, 3, 5, 7].map((managers) => templateHash(settings, plan, mtu, node, vip, managers));
 }

@@ -3,7 +3,7 @@ import type { Repairs, WrappedTokens } from "../settings/specs";
 import type { ClusterSpec } from "./cluster-spec";
 import { createDataDisk } from "./data-disk";
 import type { ManagerQuorum } from "./manager-quorum";
-import { createMembership, ownZone } from "./membership";
+import { createMembership, labelsOf } from "./membership";
 import { SwarmNode } from "./node";
 import type { NodeSources } from "./node-sources";
 import { createParking } from "./parking";
@@ -36,10 +36,10 @@ function joinTokenOf(
   return joinToken === undefined ? {} : { joinToken };
 }
 
-/** The template of a group's workers, which all have the same flavor. It is rendered once for all of them. */
+/** The template of a group's workers, which all have the same settings. It is rendered once for all of them. */
 function templateOf({ settings, plan, network, workers, stopped }: WorkerGroupArgs): pulumi.Output<string> {
-  const flavor = [...workers, ...stopped][0]?.flavor ?? "";
-  return network.mtu.apply((mtu) => templateHash(settings, plan, mtu, flavor));
+  const [worker = { flavor: "" }] = [...workers, ...stopped];
+  return network.mtu.apply((mtu) => templateHash(settings, plan, mtu, worker));
 }
 
 /**
@@ -64,7 +64,7 @@ export class WorkerGroup extends pulumi.ComponentResource {
   private node(
     name: string,
     args: WorkerGroupArgs,
-    { place, flavor }: PlannedWorker,
+    { place, flavor, hasUserNamespaces = false }: PlannedWorker,
     { template, isStopped = false }: { readonly template: pulumi.Output<string>; readonly isStopped?: boolean },
   ): SwarmNode {
     const { settings, plan, network, firewall, identity, quorum } = args;
@@ -86,6 +86,7 @@ export class WorkerGroup extends pulumi.ComponentResource {
         ...(settings.keyPair === undefined ? {} : { keyPair: settings.keyPair }),
         template,
         holdsToken: "joinToken" in token,
+        hasUserNamespaces,
         ...(isStopped
           ? {
               stopAfter: (address) =>
@@ -96,7 +97,7 @@ export class WorkerGroup extends pulumi.ComponentResource {
                 ),
             }
           : {}),
-        userData: userDataOf({ settings, plan, identity, mtu: network.mtu, ...token }, place),
+        userData: userDataOf({ settings, plan, identity, mtu: network.mtu, hasUserNamespaces, ...token }, place),
       },
       { parent: this },
     );
@@ -122,7 +123,7 @@ export class WorkerGroup extends pulumi.ComponentResource {
         node,
         keys: identity.keysOf(node.place.name),
         admins: settings.admins,
-        labels: { ...worker?.labels, ...ownZone(node) },
+        labels: labelsOf(node, worker?.labels),
         consulServers: plan.consulServers,
         dataDisk: disk,
         deadlines: settings.deadlines,

@@ -23,6 +23,7 @@ import { leaveReport } from "./report";
 import { poolFaults, reservedWarnings } from "./network-overlaps";
 import { clearTextWarnings, type SecretKey } from "./secrets";
 import type { Settings, SettingsKey } from "./schema";
+import { unreadableLogsFaults } from "./user-namespaces";
 import {
   expectedVariable,
   readStopped,
@@ -118,11 +119,15 @@ function secretFaults(settings: Settings, secrets: Loaded["secrets"], raw: Reado
 }
 
 /** Faults if the settings do not fit the cluster as the last update left it. */
-function clusterFaults(settings: Settings, { vault, workerSets, workerGroups, ipv6Cidr }: Previous): Fault[] {
+function clusterFaults(
+  settings: Settings,
+  { vault, workerSets, workerGroups, workersWithUserNamespaces, ipv6Cidr }: Previous,
+): Fault[] {
   return [
     ...sealFaults(settings.vault, vault?.seal),
     ...managerGroupFaults(settings, workerSets),
     ...shrunkDiskFaults(settings, workerGroups),
+    ...unreadableLogsFaults(settings, workersWithUserNamespaces),
     ...movedIpv6Faults(settings, ipv6Cidr),
   ];
 }

@@ -5,6 +5,7 @@ import { managerGroup, zoneLabel } from "./names";
 import type { WorkerSets } from "./ordinals";
 import type { ItemRule } from "./rule";
 import type { Settings, ShapedSettings } from "./schema";
+import { userNamespacesLabel } from "./user-namespaces";
 import { placeLabelKeys } from "./worker-groups";
 
 /** Longest host name that Linux takes: 63 characters of a DNS label (RFC 1123). */
@@ -98,7 +99,7 @@ function namesAreFree({ workerGroups = {}, zones = [] }: Partial<ShapedSettings>
 
 function groupLabelsAreFree({ workerGroups = {} }: Partial<ShapedSettings>): Fault[] {
   return Object.entries(workerGroups).flatMap(([name, { labels, dataDisk }]) =>
-    [...placeLabelKeys, ...(dataDisk === undefined ? [] : [dataDiskLabel, protectedLabel])]
+    [...placeLabelKeys, userNamespacesLabel, ...(dataDisk === undefined ? [] : [dataDiskLabel, protectedLabel])]
       .filter((key) => Object.hasOwn(labels, key))
       .map((key) => ({
         path: `settings.workerGroups.${name}.labels.${key}`,

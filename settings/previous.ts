@@ -7,6 +7,7 @@ import { readClusterOutputs, readNames, type ClusterAccess, type ClusterFacts } 
 import { countPossibleNodes } from "./overlays";
 import type { Settings } from "./schema";
 import { withStarted } from "./stopped-workers";
+import { userNamespacesLabel } from "./user-namespaces";
 
 /** What the last update recorded in the outputs of this stack; empty before the first update. */
 export interface Previous {
@@ -19,6 +20,8 @@ export interface Previous {
   /** Workers whose servers it left stopped. */
   readonly stopped: WorkerSets;
   readonly workerGroups: ClusterFacts["workerGroups"];
+  /** Names of the workers with user namespaces. They keep them until they are replaced. */
+  readonly workersWithUserNamespaces: readonly string[];
   readonly keyGenerations: KeyGenerations;
   /** Number of the last complete update; 0 before the first one. */
   readonly serial: number;
@@ -82,6 +85,7 @@ async function readPrevious(): Promise<Omit<Previous, "existingManagers">> {
       workerSets: {},
       stopped: {},
       workerGroups: {},
+      workersWithUserNamespaces: [],
       keyGenerations: firstKeys,
       serial: 0,
       managerGroupPolicies: [],
@@ -96,6 +100,9 @@ async function readPrevious(): Promise<Omit<Previous, "existingManagers">> {
     workerSets: outputs.workerSets,
     stopped: setsOf(outputs.stoppedWorkers ?? []),
     workerGroups,
+    workersWithUserNamespaces: outputs.nodes
+      .filter(({ labels }) => labels?.[userNamespacesLabel] === "true")
+      .map(({ name }) => name),
     keyGenerations: outputs.keyGenerations ?? firstKeys,
     serial,
     managerGroupPolicies,

@@ -22,6 +22,7 @@ import type { ShapedSettings } from "./schema";
 import { peersAreReal } from "./special-networks";
 import { dnsChallengeHasServer, tlsSecretsHaveUse, vaultCertifiesItsNames } from "./tls";
 import { dashboardHasUsers, flagsAreFree } from "./traefik";
+import { userNamespacesFitTheRest } from "./user-namespaces";
 import { vaultFitsItsImage, vaultHasOneSeal } from "./vault";
 
 export const itemRules: readonly ItemRule<ShapedSettings>[] = [
@@ -45,6 +46,7 @@ export const rules: readonly Rule<ShapedSettings>[] = [
   monitoringHasItsPlaces,
   hooksNeedMonitoring,
   logsNeedMonitoring,
+  userNamespacesFitTheRest,
   serviceHasItsParts,
   vaultFitsItsImage,
   vaultHasOneSeal,

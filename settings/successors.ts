@@ -1,6 +1,7 @@
 import { freeOrdinal, planWorkerSets, type WorkerSets } from "./ordinals";
 import type { ClusterFacts } from "./outputs";
 import type { Settings } from "./schema";
+import { groupLabels } from "./user-namespaces";
 
 /**
  * The worker sets of the last update, in which other groups take over from groups that the settings no longer have. So
@@ -18,7 +19,7 @@ export function withSuccessors(
     held: [...held],
     max: workerGroups[name]?.max ?? 0,
     gained: held.length - (last.workerSets[name]?.length ?? 0),
-    kind: kindOf(workerGroups[name]?.flavor, workerGroups[name]?.labels),
+    kind: kindOf(workerGroups[name]?.flavor, groupLabels({ labels: {}, ...workerGroups[name] })),
   }));
   const removed = Object.entries(last.workerSets)
     .filter(([name]) => !Object.hasOwn(workerGroups, name))

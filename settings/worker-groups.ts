@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { dataDisk } from "./data-disk";
-import { allowed, fields, integer, keysOf, label, nonEmpty, text } from "./values";
+import { allowed, fields, integer, keysOf, label, nonEmpty, onOff, text } from "./values";
 
 /** Labels that the program sets on every node. */
 export const placeLabelKeys = ["az", "group", "ordinal"] as const;
@@ -40,6 +40,13 @@ const workerGroup = fields({
       "Give each worker a disk for data that stays when the worker is replaced (docs/storage.md). " +
         "The group must have a fixed size: min equals max. Without this key, workers have no data disk.",
     ),
+  userNamespaces: onOff
+    .optional()
+    .describe(
+      "Run the containers of the group's workers in a user namespace, so that root in a container is not root on the node (docs/hardening.md). " +
+        "Does not work with logs or dataDisk. An edit makes the group's workers stale.",
+    )
+    .meta({ derivedDefault: "false" }),
 });
 
 export const workerGroups = z.record(label(20), workerGroup, allowed(`a map of group name to ${keysOf(workerGroup)}`));

@@ -288,7 +288,7 @@ describe("imageReference", () => {
 describe("templateHash", () => {
   const hash = (changes: Record<string, unknown> = {}, flavor = "small", mtu = 1450): string => {
     const settings = goodSettings(changes);
-    return templateHash(settings, planCluster(settings, {}), mtu, flavor);
+    return templateHash(settings, planCluster(settings, {}), mtu, { flavor });
   };
 
   it("changes with everything that a new server is built from, and only then", () => {

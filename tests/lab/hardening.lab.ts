@@ -14,13 +14,24 @@ import { sendRequests } from "./support/traffic";
 
 const cluster = new LabStack("lab", {
   ...labConfiguration(),
+  "swarm:workerGroups": {
+    az1: { min: 1, max: 1 },
+    az2: { min: 1, max: 1, userNamespaces: true },
+    az3: { min: 1, max: 1 },
+  },
   "swarm:hardening": true,
   "swarm:autolock": true,
   "swarm:overlayEncryption": true,
 });
 const manager = "lab-manager-az3-0";
+const remapped = "lab-worker-az2-0";
+const plain = "lab-worker-az1-0";
 /** The lab's kernel has no AppArmor, to boot faster; `lab/images/check --profile cloud` proves it. */
 const withoutAppArmor = (failure: string): boolean => failure.startsWith("5.2 ");
+
+/** Prints a file in /proc for the process of a task of the demo on the node. The demo runs as root. */
+const ofDemoTask = (file: string): string =>
+  `cat /proc/"$(docker inspect --format '{{.State.Pid}}' "$(docker ps --quiet --filter name=demo_whoami | head -n 1)")"/${file}`;
 
 describe("a hardened cluster on the lab", () => {
   reportFailures(cluster);
@@ -46,6 +57,22 @@ describe("a hardened cluster on the lab", () => {
         name,
       ).to.deep.equal([]);
     }
+  });
+
+  it("runs root of a container as another user on a worker with user namespaces, and the demo answers from it", async () => {
+    const outputs = await cluster.outputs();
+    expect(await onNamed(outputs, plain, ofDemoTask("status")), plain).to.match(/^Uid:\t0\t/m);
+    expect(await onNamed(outputs, remapped, ofDemoTask("status"))).to.match(/^Uid:\t1000000000\t/m);
+    expect(await onNamed(outputs, remapped, ofDemoTask("uid_map"))).to.match(/^ *0 +1000000000 +65536$/m);
+    const labelled = "docker node ls --filter node.label=user-namespaces=true --format '{{.Hostname}}'";
+    expect((await onManager(outputs.access, labelled)).trim()).to.equal(remapped);
+    expect(findFailures(parseFacts(await onNamed(outputs, remapped, factsScript)))).not.to.include("2.9 node");
+    // swarm-reserve and the audit rules expect the swarm's state in this folder
+    const folder = "/var/lib/docker/1000000000.1000000000";
+    await onNamed(outputs, remapped, `ls ${folder}/swarm/worker/tasks.db ${folder}/swarm/certificates`);
+    await secondsUntil(`the demo to answer from ${remapped}`, 5, async () => {
+      return remapped in (await sendRequests(outputs.demoUrl ?? expect.fail("no demo"), 30)).hosts;
+    });
   });
 
   it("lets a manager that restarts unlock itself, after a rotation of the key, too", async () => {

@@ -24,6 +24,14 @@ describe("withSuccessors", () => {
     expect(after({ az1, az2, az3 }, { az1, az2, az3 }, held)).to.deep.equal(held);
   });
 
+  it("lets only a group with user namespaces take over from one with them", () => {
+    const remapped = { ...az1, userNamespaces: true };
+    expect(after({ az1, az2: remapped }, { az1, az2: remapped, az3: remapped }, held)).to.deep.equal({
+      az1: [0, 1],
+      az2: [0, 1, 2, 5],
+    });
+  });
+
   it("spreads the workers of a removed group over the others, the smallest first", () => {
     expect(after({ az1, az2 }, { az1, az2, az3 }, held)).to.deep.equal({ az1: [0, 1, 2], az2: [0, 1, 5] });
     expect(after({ az1, az2 }, { az1, az2, az3 }, { ...held, az2: [3] })).to.deep.equal({

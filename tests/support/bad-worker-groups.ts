@@ -36,6 +36,25 @@ export const badWorkerGroups: readonly (readonly [string, Record<string, unknown
     [/^settings\.workerGroups\.AZ1: .*as a key use a name of lower-case letters/.source],
   ],
   [
+    "user namespaces with the logs and a data disk",
+    {
+      monitoring: {},
+      logs: {},
+      workerGroups: { az1: { min: 1, max: 1, userNamespaces: true, dataDisk: { gigabytes: 10 } } },
+    },
+    [
+      "settings.workerGroups.az1.userNamespaces: true, but the agent of settings.logs could not read the logs of these workers; remove one of the two.",
+      "settings.workerGroups.az1.userNamespaces: true, but containers could not write to the group's dataDisk; use a separate group for each of the two.",
+    ],
+  ],
+  [
+    "a label that only claims user namespaces",
+    { workerGroups: { az1: { min: 1, max: 1, labels: { "user-namespaces": "true" } } } },
+    [
+      "settings.workerGroups.az1.labels.user-namespaces: the program sets this label itself; leave it out or use another name.",
+    ],
+  ],
+  [
     "a group with data disks that could scale, and a label of theirs",
     {
       workerGroups: {

@@ -9,7 +9,7 @@ import { clusterOutputs, type ClusterOutputs } from "../../settings/outputs";
 import { initSpec, nodeSpec, type InitSpec, type NodeSpec } from "../../settings/specs";
 import { cloudAnswers, cloudCalls, tokens } from "./cluster";
 import { specOf } from "./verbs";
-import { mockEngine, waitForRegistrations, valueOf, type Recorder } from "./pulumi";
+import { mockEngine, waitForRegistrations, valueOf, type Answers, type Recorder } from "./pulumi";
 import { outputsOf } from "./swarm";
 import program from "../../index";
 
@@ -34,11 +34,20 @@ export function lastNames(): string[] {
   return last?.registrations.map(({ name }) => name) ?? [];
 }
 
-/** Runs index.ts once with mocks instead of Pulumi's engine. */
-export async function runProgram(configuration: Record<string, unknown>, previous?: ClusterOutputs): Promise<Run> {
+/**
+ * Runs index.ts once with mocks instead of Pulumi's engine.
+ *
+ * @param answers outputs of resources, in addition to those of the fake cloud.
+ */
+export async function runProgram(
+  configuration: Record<string, unknown>,
+  previous?: ClusterOutputs,
+  answers: Answers = {},
+): Promise<Run> {
   const recorder = mockEngine({
     answers: {
       ...cloudAnswers(),
+      ...answers,
       "pulumi:pulumi:StackReference": () => ({
         outputs: previous === undefined ? {} : { cluster: previous },
         secretOutputNames: ["cluster"],
