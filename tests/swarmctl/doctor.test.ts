@@ -1,4 +1,6 @@
 import { readFileSync } from "node:fs";
+import { mock } from "node:test";
+import timers from "node:timers/promises";
 import { expect } from "chai";
 import type { Diagnosis } from "../../ops/doctor/page";
 import { certificatePath } from "../support/certificate";
@@ -201,6 +203,38 @@ describe("swarmctl doctor", () => {
     } finally {
       manager.dockerRuns = true;
     }
+  });
+
+  it("checks every minute with --watch, asks the registries only once, and exits with its last result", async () => {
+    const others = process.listeners("SIGINT");
+    const sleep = timers.setTimeout;
+    const duringPauses = [
+      () => {
+        manager.nodes = nodes.map((node) => ({ ...node, Spec: { ...node.Spec, Labels: {} } }));
+      },
+      () => {
+        // a signal would also end the tests
+        for (const listener of process.listeners("SIGINT")) if (!others.includes(listener)) listener("SIGINT");
+      },
+    ];
+    const pause = mock.method(timers, "setTimeout", (...[delay, ...rest]: Parameters<typeof sleep>) => {
+      if (delay !== 60_000) return sleep(delay, ...rest);
+      (duringPauses.shift() ?? expect.fail("it continues after Ctrl-C"))();
+      return sleep(0, ...rest);
+    });
+    const { code, stdout } = await run(cluster, "--watch", "--json").finally(() => {
+      pause.mock.restore();
+    });
+    const seen = stdout
+      .trimEnd()
+      .split("\n")
+      .map((line) => JSON.parse(line) as Diagnosis)
+      .map((diagnosis) => [statusOf(diagnosis, "fault"), statusOf(diagnosis, "skipped").includes("registries")]);
+    expect(seen).to.deep.equal([
+      [[], false],
+      [["labels"], true],
+    ]);
+    expect(code).to.equal(3);
   });
 
   it("lists the checks without a cluster, and refuses one that there is not", async () => {
