@@ -97,3 +97,8 @@ export function messageOf(error: unknown): string {
   const [first = "", ...rest] = error.message.split("\n");
   return [`${first} (${messageOf(error.cause)})`, ...rest].join("\n");
 }
+
+/** Returns a message that names a node once. Most errors of SSH and Docker contain the name already. */
+export function withNodeName(name: string, message: string): string {
+  return message.includes(name) ? message : `${name}: ${message}`;
+}

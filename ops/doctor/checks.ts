@@ -1,3 +1,4 @@
+import { withNodeName } from "../errors";
 import { check, observation, type Check } from "./check";
 import { backupChecks } from "./checks/backups";
 import { cloudChecks } from "./checks/cloud";
@@ -18,8 +19,7 @@ export const checks: readonly Check[] = [
     evaluate: ({ logins }) =>
       logins.map(({ name, fault }) =>
         observation(
-          // most errors of SSH and Docker contain the name
-          fault === undefined || fault.includes(name) ? (fault ?? name) : `${name}: ${fault}`,
+          fault === undefined ? name : withNodeName(name, fault),
           fault === undefined,
           `openstack server show ${name}`,
         ),

@@ -193,6 +193,28 @@ describe("swarmctl doctor", () => {
     expect(code).to.equal(3);
   });
 
+  it("names the manager whose Prometheus does not answer", async () => {
+    const port = manager.loopback.get(9090) ?? expect.fail("no Prometheus");
+    // nobody listens there
+    manager.loopback.set(9090, 1);
+    const { checks } = await diagnose().finally(() => manager.loopback.set(9090, port));
+    expect(checks.find(({ name }) => name === "monitoring")?.saw[0]).to.match(/^prod-swarm-alpha-manager-az2-0: GET /);
+  });
+
+  it("names a manager once if it refuses the connection to Prometheus", async () => {
+    const port = manager.loopback.get(9090) ?? expect.fail("no Prometheus");
+    manager.loopback.delete(9090);
+    manager.refusals = Infinity;
+    try {
+      const [saw = ""] = (await diagnose()).checks.find(({ name }) => name === "monitoring")?.saw ?? [];
+      expect(saw).to.include("cannot open a connection");
+      expect(saw.match(/-manager-/g), saw).to.have.length(1);
+    } finally {
+      manager.loopback.set(9090, port);
+      manager.refusals = 0;
+    }
+  });
+
   it("checks the managers and the cloud while Docker answers on no manager", async () => {
     manager.dockerRuns = false;
     try {

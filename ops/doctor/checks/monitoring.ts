@@ -1,3 +1,4 @@
+import { withNodeName } from "../../errors";
 import { check, problemsOr, observation, type Check } from "../check";
 import { testAlertName } from "../readings/monitoring";
 
@@ -14,7 +15,7 @@ export const monitoringChecks: readonly Check[] = [
     evaluate: ({ monitoring }) =>
       monitoring.instances.map(({ name, fault }) =>
         observation(
-          fault === undefined ? name : `${name}: ${fault}`,
+          fault === undefined ? name : withNodeName(name, fault),
           fault === undefined,
           "docker stack ps monitoring",
         ),

@@ -4,7 +4,7 @@ import { ForwardAgent } from "../../connection/forward-agent";
 import { requestText } from "../../connection/http";
 import { queryPrometheus, type HttpEndpoint } from "../../connection/prometheus";
 import type { SshConnection } from "../../connection/ssh";
-import { messageOf, OperationError } from "../../errors";
+import { messageOf, OperationError, withNodeName } from "../../errors";
 
 // ports on the managers that run them (stacks/monitoring/compose.yml)
 const prometheusPort = 9090;
@@ -54,7 +54,7 @@ export async function readMonitoring(managers: readonly SshConnection[]): Promis
   const facts = readings.find((reading) => "facts" in reading)?.facts;
   const instances = readings.map(({ name, ...rest }) => ("fault" in rest ? { name, fault: rest.fault } : { name }));
   if (facts === undefined)
-    throw new OperationError(instances.map(({ name, fault = "" }) => `${name}: ${fault}`).join("; "));
+    throw new OperationError(instances.map(({ name, fault = "" }) => withNodeName(name, fault)).join("; "));
   return { instances, ...facts };
 }
 

@@ -368,7 +368,7 @@ const rows: readonly (readonly [check: string, facts: Partial<Facts>, saw: strin
   ["monitoring", missing("monitoring"), "it is silent", "docker stack ps monitoring"],
   [
     "prometheus",
-    monitoring({ instances: [{ name: third, fault: "no response" }] }),
+    monitoring({ instances: [{ name: third, fault: `${third}: no response` }] }),
     `${third}: no response`,
     "docker stack ps monitoring",
   ],
