@@ -88,6 +88,26 @@ describe("the workflow of the backups", () => {
   });
 });
 
+describe("the workflow that compares the cluster", () => {
+  const script = stepsOf(workflowOf("diff.yml")).find(({ run = "" }) => run.includes("cluster diff"))?.run ?? "";
+  for (const [what, codes, status] of [
+    ["passes without differences", [0], 0],
+    ["fails at once for differences", [3, 0], 3],
+    ["compares again after an update", [75, 75, 0], 0],
+    ["fails for differences that remain after an update", [75, 3, 0], 3],
+    ["fails if the lock stays", [75, 75, 75, 75, 0], 75],
+  ] as const) {
+    it(what, () => {
+      const folder = mkdtempSync(join(tmpdir(), "diff-step-"));
+      writeFileSync(join(folder, "node"), "#!/bin/sh\nread -r code\nexit $code\n", { mode: 0o755 });
+      writeFileSync(join(folder, "sleep"), "#!/bin/sh\n", { mode: 0o755 });
+      const env = { PATH: `${folder}${delimiter}${process.env["PATH"] ?? ""}` };
+      const input = `${codes.join("\n")}\n`;
+      expect(spawnSync("bash", ["--norc", "-e", "-c", script], { env, input }).status).to.equal(status);
+    });
+  }
+});
+
 describe("the workflow of a pull request", () => {
   const workflow = workflowOf("pull-request.yml");
   const steps = stepsOf(workflow);

@@ -14,7 +14,7 @@ jobs:
     if: github.ref == 'refs/heads/main' && vars.SWARM_DIFF_STACK != ''
     environment: diff
     runs-on: [self-hosted, linux, x64, swarm-admin]
-    timeout-minutes: 60
+    timeout-minutes: 90
     env:
       OS_CLOUD: prod
       OS_CLIENT_CONFIG_FILE: "${{ github.workspace }}/.clouds.yaml"
@@ -29,7 +29,7 @@ jobs:
       - name: credentials
         env: { CLOUDS_YAML: "${{ secrets.CLOUDS_YAML }}" }
         run: install -m 600 /dev/null "$OS_CLIENT_CONFIG_FILE" && printenv CLOUDS_YAML > "$OS_CLIENT_CONFIG_FILE"
-      # 75: an update runs; the next morning compares again
+      # 75: there are differences, but the stack is locked. An update may be the cause, or the lock is stuck.
       - name: diff
         env:
           SWARM_DIFF_STACK: "${{ vars.SWARM_DIFF_STACK }}"
@@ -38,7 +38,14 @@ jobs:
           PULUMI_CONFIG_PASSPHRASE: "${{ secrets.PULUMI_CONFIG_PASSPHRASE }}"
           AWS_ACCESS_KEY_ID: "${{ secrets.AWS_ACCESS_KEY_ID }}"
           AWS_SECRET_ACCESS_KEY: "${{ secrets.AWS_SECRET_ACCESS_KEY }}"
-        run: node swarmctl/swarmctl.cjs cluster diff --stack "$SWARM_DIFF_STACK" || [ $? -eq 75 ]
+        run: |
+          for minutes in 0 10 10 10; do
+            sleep $((minutes * 60))
+            code=0
+            node swarmctl/swarmctl.cjs cluster diff --stack "$SWARM_DIFF_STACK" || code=$?
+            [ $code -eq 75 ] || break
+          done
+          exit $code
       - name: forget credentials
         if: always()
         run: rm -f "$OS_CLIENT_CONFIG_FILE"
