@@ -81,7 +81,7 @@ export const serviceChecks: readonly Check[] = [
   }),
   check({
     name: "registries",
-    should: "the managers can pull the images that run",
+    should: "one manager finds one running image in each registry",
     runbook: "An image cannot be resolved",
     needs: ["registries"],
     evaluate: ({ registries }) =>
