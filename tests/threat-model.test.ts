@@ -12,8 +12,7 @@ describe("docs/threat-model.md", () => {
     expect(lines).not.to.have.length(0);
     for (const line of lines) {
       const [, title = "", path = ""] = /\| \[([^\]]+)\]\(([^)]+)\) \|$/.exec(line) ?? [];
-      const begin = path.endsWith(".go") ? `func ${title}(t ` : `it("${title}"`;
-      expect(readFileSync(join(docs, path), "utf8"), `${path}: ${line}`).to.include(begin);
+      expect(readFileSync(join(docs, path), "utf8"), `${path}: ${line}`).to.include(`it("${title}"`);
     }
   });
 });

@@ -59,6 +59,13 @@ describe("a hardened cluster on the lab", () => {
     }
   });
 
+  it("lets no program in a container gain more rights than it started with", async () => {
+    const outputs = await cluster.outputs();
+    const script = `docker ps --quiet | xargs docker inspect --format '/proc/{{.State.Pid}}/status' | xargs grep -h '^NoNewPrivs:' | sort -u`;
+    for (const { name } of outputs.nodes)
+      expect(await onNamed(outputs, name, script), name).to.equal("NoNewPrivs:\t1\n");
+  });
+
   it("runs root of a container as another user on a worker with user namespaces, and the demo answers from it", async () => {
     const outputs = await cluster.outputs();
     expect(await onNamed(outputs, plain, ofDemoTask("status")), plain).to.match(/^Uid:\t0\t/m);
