@@ -15,7 +15,7 @@ export function warningsOf(
     autoscale === undefined || monitoring !== undefined
       ? []
       : [
-          "settings.autoscale: the autoscaler has no CPU metrics without settings.monitoring, so it adds workers only for pending tasks and minimums, and removes none; set monitoring ({} takes the defaults).",
+          "settings.autoscale: the autoscaler has no CPU metrics without settings.monitoring, so it adds workers only for pending tasks, minimums and repairs, and removes only dead ones; set monitoring ({} takes the defaults).",
         ];
   const closed =
     ingressCidrs?.length === 0 && ingressMode !== "none"

@@ -47,8 +47,8 @@ export function blindAlert(cluster: string, { since, gate }: Blindness, now: num
     annotations: {
       summary: "The autoscaler has no usable CPU metrics",
       description:
-        `${sentence(gateClause(gate))} The autoscaler removes no workers, ` +
-        "and adds them only for pending tasks and minimums. " +
+        `${sentence(gateClause(gate))} The autoscaler removes only dead workers, ` +
+        "and adds workers only for pending tasks, minimums and repairs. " +
         "Check `docker service ps monitoring_prometheus monitoring_node-exporter`.",
     },
     startsAt: iso(since),

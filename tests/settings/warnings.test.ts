@@ -33,7 +33,7 @@ describe("warningsOf", () => {
   it("names an autoscaler that has no figures", () => {
     const warned = (changes: Record<string, unknown>): string[] => warningsOf(goodSettings(changes));
     expect(warned({ autoscale: {} })).to.deep.equal([
-      "settings.autoscale: the autoscaler has no CPU metrics without settings.monitoring, so it adds workers only for pending tasks and minimums, and removes none; set monitoring ({} takes the defaults).",
+      "settings.autoscale: the autoscaler has no CPU metrics without settings.monitoring, so it adds workers only for pending tasks, minimums and repairs, and removes only dead ones; set monitoring ({} takes the defaults).",
     ]);
     expect(warned({ autoscale: {}, monitoring: {} })).to.deep.equal([]);
   });

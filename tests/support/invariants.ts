@@ -67,8 +67,8 @@ export function violations(
     Number.isFinite(cpu.ratio) &&
     Math.abs(now - cpu.newestSampleAt) <= policy.staleAfterSeconds * 1000;
   must(
-    fresh || (verdict.kind === "scale-out" && verdict.remove.length === 0),
-    "nothing is removed without a fresh CPU utilisation",
+    fresh || verdict.remove.every(({ because }) => because === "lost" || because === "did-not-join"),
+    "only dead workers are removed without a fresh CPU utilisation",
   );
   const { workers } = inputsOf(policy, observation, now);
   const stopped = new Set(observation.stopped?.filter(({ stale }) => !stale).map(nodeKey));

@@ -10,14 +10,14 @@ import type { Placement, Step } from "./placement";
 /**
  * Adds a worker for each one under repair that nothing has replaced yet. Workers that came since the first of them went
  * down replace as many of the lost: a minimum, pending tasks, the load or an earlier repair asked for them. Nothing
- * comes if the load is so low that a worker would be removed.
+ * comes if the load is so low that a worker would be removed. An unknown load is not low.
  */
 export function replaceLost(
-  { dead, unrepaired, ready, joining, cpu, memory, now }: Situation,
+  { dead, unrepaired, ready, joining, memory, now }: Situation,
   placement: Placement,
 ): Step | undefined {
   const lost = dead.filter((worker) => worker.because === "lost");
-  if (lost.length === 0 || cpu === undefined || memory.lowSince !== undefined) return undefined;
+  if (lost.length === 0 || memory.lowSince !== undefined) return undefined;
   const waiting = [...lost, ...unrepaired];
   const since = now - Math.max(...waiting.map(({ downSeconds }) => downSeconds)) * 1000;
   const removed = [...memory.drains.map((drain) => ({ ...drain, at: drain.since })), ...memory.removed].filter(

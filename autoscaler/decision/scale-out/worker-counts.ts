@@ -15,17 +15,12 @@ export class WorkerCounts {
   private readonly spares: Map<string, number>;
 
   constructor(private readonly situation: Situation) {
-    const { policy, sets, cpu, dead, lost, stalled, spares, leaving } = situation;
-    // without a fresh CPU utilisation nothing is removed, not even the dead
-    const remaining = cpu === undefined ? dead : [];
-    this.dead = countByGroup(cpu === undefined ? [] : dead);
-    this.idle = countByGroup([...lost, ...remaining]);
+    const { policy, sets, dead, lost, stalled, spares, leaving } = situation;
+    this.dead = countByGroup(dead);
+    this.idle = countByGroup(lost);
     this.stalled = countByGroup(stalled);
     this.spares = new Map(countByGroup(spares));
-    const more = countByGroup(remaining);
-    this.plannedBy = new Map(
-      policy.groups.map(({ name }) => [name, (sets.get(name)?.length ?? 0) + (more.get(name) ?? 0)]),
-    );
+    this.plannedBy = new Map(policy.groups.map(({ name }) => [name, sets.get(name)?.length ?? 0]));
     this.leaving = new Map(countByGroup(leaving.filter(isRunning)));
   }
 

@@ -54,13 +54,13 @@ function addWorkers(situation: Situation, plan: ScaleOutPlan): Choice | undefine
 function removeWorkers(plan: ScaleInPlan, gates: readonly Gate[]): Choice | undefined {
   const passes = (name: GateName): boolean => findGate(gates, name)?.passed === true;
   const closed = closedGuards(gates);
-  if (!passes("metrics")) return undefined;
-  const removal =
-    plan.dead ??
+  const byMetrics =
     plan.overdue ??
     (passes("drain") ? plan.aboveMaximum : undefined) ??
     (passes("cpu-in") && closed.length === 0 ? plan.lowLoad : undefined) ??
     (closed.every(isForLoadOnly) ? plan.zoneMove : undefined);
+  // dead workers run nothing, and the metrics may be missing because of them
+  const removal = plan.dead ?? (passes("metrics") ? byMetrics : undefined);
   if (removal === undefined) return undefined;
   const { reason, add, remove } = removal;
   return { kind: "scale-in", reason, change: { add, remove, keep: [] } };
@@ -114,9 +114,9 @@ function completeVerdict(situation: Situation, choice: Choice): Verdict {
  * them or the change needs no update without them.
  */
 function completeChange(situation: Situation, nodes: Omit<Change, "wanted">): Change {
-  const { cpu, dead, policy, observation, sets } = situation;
+  const { dead, policy, observation, sets } = situation;
   const needsUpdate = nodes.add.length + nodes.remove.length > 0;
-  const held = cpu === undefined || !needsUpdate ? dead : deadToHold(situation, [...nodes.add, ...nodes.keep]);
+  const held = needsUpdate ? deadToHold(situation, [...nodes.add, ...nodes.keep]) : dead;
   const named = new Set(nodes.remove.map(nodeKey));
   const deadToRemove = dead.filter((worker) => !held.includes(worker) && !named.has(nodeKey(worker)));
   const remove = [...nodes.remove, ...deadToRemove.map((worker) => removalOf(worker, worker.because))];

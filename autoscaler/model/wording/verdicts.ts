@@ -32,7 +32,10 @@ function clausesOf(reason: VerdictReason): readonly string[] {
       return reason.gates.map(gateClause);
     case "no-cpu": {
       const limit = reason.reading.code === "stale" ? `; the limit is ${seconds(reason.staleAfterSeconds)}` : "";
-      return [`${readingClause(reason.reading)}${limit}`, "no worker is added for CPU load, and none is removed"];
+      return [
+        `${readingClause(reason.reading)}${limit}`,
+        "no worker is added for CPU load, and only dead ones are removed",
+      ];
     }
     case "enough-in-flight":
       return [loadClause(reason.load), "no more workers are needed"];

@@ -28,7 +28,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The autoscaler has no usable CPU metrics
-          description: "It removes no workers, and adds them only for pending tasks and minimums. Check `docker service ps monitoring_prometheus monitoring_node-exporter`."
+          description: "It removes only dead workers, and adds workers only for pending tasks, minimums and repairs. Check `docker service ps monitoring_prometheus monitoring_node-exporter`."
           runbook_url: "${RUNBOOK_URL}#autoscalerblind"
 
       - alert: AutoscalerAtMax

@@ -75,11 +75,21 @@ describe("decide, workers that stay down", () => {
       "load-in-range",
     ],
     [
-      "repairs none while nothing is known of the load",
-      { ...broken(["az3-1"]), observation: { cpu: cpu(0.6, { newestSampleAt: ago(300) }) } },
-      "hold",
-      "",
-      "no-cpu stale",
+      "replaces one while nothing is known of the load",
+      { ...broken(["az3-1"]), observation: { cpu: cpu(0.1, { newestSampleAt: ago(300) }) } },
+      "scale-out",
+      "+az3-2 -az3-1",
+      "workers-needed lost-workers",
+    ],
+    [
+      "removes one that another has replaced while nothing is known of the load",
+      {
+        ...broken(["az3-1"], [...five, busy("az2-1", 2, { joinedAt: ago(300) })]),
+        observation: { cpu: cpu(0.6, { newestSampleAt: ago(300) }) },
+      },
+      "scale-in",
+      "-az3-1",
+      "dead-workers",
     ],
     [
       "repairs none in a zone that is down",

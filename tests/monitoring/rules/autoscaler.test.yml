@@ -77,7 +77,7 @@ tests:
             exp_annotations:
               {
                 summary: "The autoscaler has no usable CPU metrics",
-                description: "It removes no workers, and adds them only for pending tasks and minimums. Check `docker service ps monitoring_prometheus monitoring_node-exporter`.",
+                description: "It removes only dead workers, and adds workers only for pending tasks, minimums and repairs. Check `docker service ps monitoring_prometheus monitoring_node-exporter`.",
                 runbook_url: "docs/runbook.md#autoscalerblind",
               }
   - name: at its limit, failing, with a zone left out

@@ -180,7 +180,7 @@ describe("Alertmanager", () => {
           summary: "The autoscaler has no usable CPU metrics",
           description:
             "The newest CPU sample is 90 s old; a removal needs a CPU sample from the last 60 s. " +
-            "The autoscaler removes no workers, and adds them only for pending tasks and minimums. " +
+            "The autoscaler removes only dead workers, and adds workers only for pending tasks, minimums and repairs. " +
             "Check `docker service ps monitoring_prometheus monitoring_node-exporter`.",
         },
         startsAt: "2026-11-24T09:59:30.000Z",

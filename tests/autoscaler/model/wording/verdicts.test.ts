@@ -109,11 +109,11 @@ describe("reasonText", () => {
         reading: { code: "missing", fault: { code: "prometheus-unreachable", message: "ECONNREFUSED" } },
         staleAfterSeconds: 60,
       },
-      "There are no CPU metrics: Prometheus does not answer: ECONNREFUSED. No worker is added for CPU load, and none is removed.",
+      "There are no CPU metrics: Prometheus does not answer: ECONNREFUSED. No worker is added for CPU load, and only dead ones are removed.",
     ],
     [
       { code: "no-cpu", reading: { code: "stale", ageSeconds: 61 }, staleAfterSeconds: 60 },
-      "The newest CPU sample is 61 s old; the limit is 60 s. No worker is added for CPU load, and none is removed.",
+      "The newest CPU sample is 61 s old; the limit is 60 s. No worker is added for CPU load, and only dead ones are removed.",
     ],
     [
       {
