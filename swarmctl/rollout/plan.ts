@@ -1,43 +1,31 @@
-import type { ClusterHealth, NodeHealth } from "../../ops/swarm/health";
+import type { ClusterHealth } from "../../ops/swarm/health";
+import { inPlace, isReady, managerSteps, type Blocked, type InPlaceStep } from "../../ops/swarm/replace-in-place";
 import { hasDataDisk } from "../../settings/data-disk";
 import { placeWorker } from "../../settings/names";
 import { setsOf, freeOrdinal, type WorkerSets } from "../../settings/ordinals";
 import type { ClusterOutputs } from "../../settings/outputs";
-import { quorumOf, type Quorum } from "../../settings/quorum";
 import type { Settings } from "../../settings/schema";
 import { withSuccessors } from "../../settings/successors";
 
 /** What one update replaces, by names: some workers of one zone, or one node in place. */
-export type Step = {
-  readonly zone: string;
-  readonly old: readonly string[];
-  readonly fresh: readonly string[];
-} & (WorkersChange | InPlaceChange);
+export type Step = WorkersStep | InPlaceStep;
 
 /**
  * The wanted worker sets, and the current ones from which they were planned. The number of workers stays the same.
  */
-interface WorkersChange {
+interface WorkersStep {
   readonly kind: "workers";
+  readonly zone: string;
+  readonly old: readonly string[];
+  readonly fresh: readonly string[];
   readonly wanted: WorkerSets;
   readonly expected: WorkerSets;
 }
 
-/**
- * The server of a manager, or of a worker with a data disk. The new one gets the same name, and the same address or
- * disk, so the old one must go first.
- */
-interface InPlaceChange {
-  readonly kind: "manager" | "worker";
-  readonly serverUrn: string;
-}
-
-/**
- * The next steps in order, and the reason why no more can follow now. `passes` is true if the reason may soon be gone.
- */
+/** The next steps in order, and the reason why no more can follow now. */
 export interface Plan {
   readonly steps: readonly Step[];
-  readonly blocked?: { readonly why: string; readonly passes: boolean };
+  readonly blocked?: Blocked;
 }
 
 type Node = ClusterOutputs["nodes"][number];
@@ -111,15 +99,6 @@ export function planReplacement(
   return { ...managers, steps: [...workers, ...withDisks, ...managers.steps] };
 }
 
-/** The step that replaces a node in place. @returns undefined if an older program has not recorded its server. */
-function inPlace(kind: InPlaceChange["kind"], { name, zone, serverUrn }: Node): Step | undefined {
-  return serverUrn === undefined ? undefined : { kind, zone, old: [name], fresh: [name], serverUrn };
-}
-
-function isReady({ state, reachable }: NodeHealth): boolean {
-  return state === "ready" && reachable !== false;
-}
-
 /** The workers that each update replaces: the canaries, then zone by zone. */
 function batchesOf(workers: readonly Node[], surge: number, canaryZones: ReadonlySet<string>): Node[][] {
   const zones = [...new Set(workers.map(({ zone }) => zone))];
@@ -180,56 +159,4 @@ function replaceWorkers(
     ]),
   );
   return { wanted, fresh };
-}
-
-/** Replaces managers one after the other, as long as the quorum can spare them. */
-function managerSteps(managers: readonly Node[], health: ClusterHealth, quorum: Quorum): Plan {
-  const seen = new Map(health.nodes.map((node) => [node.name, node]));
-  // the first managers usually hold the ingress address; replace them last, so that it moves as rarely as possible
-  const inOrder = [...managers]
-    .reverse()
-    .sort((a, b) => replacementOrder(seen.get(a.name)) - replacementOrder(seen.get(b.name)));
-  const steps: Step[] = [];
-  let current = quorum;
-  for (const manager of inOrder) {
-    const { name } = manager;
-    const reachable = seen.get(name)?.reachable ?? null;
-    // one that is not reachable has no vote to lose; with the new one, the quorum is better than before
-    const blocked = reachable === true ? whyNeeded(name, health, current) : undefined;
-    if (blocked !== undefined) return { steps, blocked };
-    const step = inPlace("manager", manager);
-    if (step === undefined) {
-      const why = `${name}: the stack's outputs do not name its server; run \`pulumi up\` first.`;
-      return { steps, blocked: { why, passes: false } };
-    }
-    steps.push(step);
-    // null: it was no member of the raft group, and the new one is
-    current = quorumOf(
-      current.managers + (reachable === null ? 1 : 0),
-      current.reachable + (reachable === true ? 0 : 1),
-    );
-  }
-  return { steps };
-}
-
-/** Managers without a vote come first, because their replacement gives the quorum more margin for the others. */
-function replacementOrder(node: NodeHealth | undefined): number {
-  if (node?.reachable !== true) return 0;
-  if (node.leader) return 3;
-  return isReady(node) ? 2 : 1;
-}
-
-/** The reason why a reachable manager cannot be replaced now, or undefined if it can. */
-function whyNeeded(name: string, { nodes }: ClusterHealth, quorum: Quorum): Plan["blocked"] {
-  if (quorum.managers === 1) {
-    const others = nodes.filter((node) => node.role === "manager" && node.name !== name);
-    const first =
-      others.length === 0 ? "raise settings.managers to 3" : `replace ${others.map((node) => node.name).join(", ")}`;
-    return { why: `${name}: the only manager, so the swarm would be lost; ${first} first.`, passes: false };
-  }
-  if (quorum.margin >= 1) return undefined;
-  return {
-    why: `${name}: the quorum needs it; ${quorum.reachable} of ${quorum.managers} managers are reachable, and ${quorum.needed} must be. See "A manager dies" in docs/runbook.md.`,
-    passes: true,
-  };
 }
