@@ -85,6 +85,8 @@ export type Signal = z.output<typeof signal>;
  * - `repairAfterSeconds`: longer than a reboot. cluster-autoscaler removes an unready node after 20 minutes
  *   (`--scale-down-unready-time`), GKE repairs one after 10
  *   (https://cloud.google.com/kubernetes-engine/docs/how-to/node-auto-repair).
+ * - `repairManagerAfterSeconds`: none, because the replacement deletes the manager's data
+ *   (docs/decisions/0040-repairs.md).
  * - `maxStep`: two nodes per zone of three. With three nodes, a load that multiplies within minutes stays a third
  *   longer above the threshold (docs/decisions/0035-scale-in-steps.md).
  *
@@ -139,6 +141,10 @@ export const autoscale = fields({
   repairAfterSeconds: integer(60, 86_400, "seconds")
     .default(600)
     .describe("Time after which the autoscaler replaces a worker that is down."),
+  repairManagerAfterSeconds: integer(60, 604_800, "seconds")
+    .optional()
+    .describe("Time after which the autoscaler replaces a manager that is down and unreachable; its disks are deleted.")
+    .meta({ derivedDefault: "no manager is replaced" }),
   maxStep: integer(1, 100, "workers").default(6).describe("Maximum number of workers that one scale-out adds."),
   spareNodes: integer(0, 100, "workers")
     .default(0)

@@ -4,6 +4,7 @@ import type { Observation } from "../model/observation";
 import type { Policy } from "../model/policy";
 import type { Verdict } from "../model/verdict";
 import { inputsOf } from "./inputs";
+import { planManagerRepair } from "./manager-repair";
 import { updateMemory } from "./memory/update-memory";
 import { planScaleIn } from "./scale-in/scale-in";
 import { planScaleOut } from "./scale-out/scale-out";
@@ -22,7 +23,7 @@ export interface Decision {
 }
 
 /**
- * Decides what a tick does: one action at most. Each step has its folder, and uses the results of those before it.
+ * Decides what a tick does: one action at most. Each step has its folder or file, and uses the results of those before it.
  *
  * @param now milliseconds since the epoch.
  * @throws RangeError only if Intl does not know a schedule's time zone.
@@ -33,7 +34,7 @@ export function decide(policy: Policy, observation: Observation, memory: Memory,
   const situation = assessSituation(inputs, updated);
   const scaleOut = planScaleOut(situation);
   const scaleIn = planScaleIn(situation);
-  const gates = evaluateGates(situation, scaleOut, scaleIn);
+  const gates = evaluateGates(situation, scaleOut, scaleIn, planManagerRepair(situation));
   const verdict = chooseVerdict(situation, scaleOut, scaleIn, gates);
   return { verdict, gates, memoryWithoutVerdict: situation.memory, memory: rememberVerdict(situation, verdict) };
 }

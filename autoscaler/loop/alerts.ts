@@ -15,6 +15,8 @@ const eventMinutes = 5;
 /** Minutes after which an alert about missing metrics resolves, unless a tick repeats it. */
 const blindMinutes = 2;
 
+const directions = { "scale-out": "out", "scale-in": "in", replace: "manager" } as const;
+
 export function eventAlert(
   cluster: string,
   { operation, phase, kind, from, to, why, nodes, seconds, at }: ScaleEvent,
@@ -24,12 +26,12 @@ export function eventAlert(
       alertname: "ScaleEvent",
       severity: "info",
       cluster,
-      direction: kind === "scale-out" ? "out" : "in",
+      direction: directions[kind],
       operation,
       phase,
     },
     annotations: {
-      summary: `${from} → ${to} workers`,
+      summary: kind === "replace" ? `replacement of ${nodes.join()}` : `${from} → ${to} workers`,
       from: String(from),
       to: String(to),
       why,

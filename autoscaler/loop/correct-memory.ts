@@ -56,6 +56,15 @@ export function withDrainStart(memory: Memory, { drain }: Steps, now: number): M
     : { ...memory, drains: memory.drains.map((one) => (drained.has(nodeKey(one)) ? { ...one, drainedAt: now } : one)) };
 }
 
+/**
+ * Keeps the replacement of a manager open while its update runs. The update also removes a manager that has come back
+ * in the meantime, and the next instance must then know what to finish.
+ */
+export function keepReplacement(memory: Memory, before: Memory): Memory {
+  const replacement = before.managers?.replacement;
+  return replacement === undefined ? memory : { ...memory, managers: { lost: {}, ...memory.managers, replacement } };
+}
+
 /** Seconds after which the time of a request is reset again: the record must not change with every tick. */
 const resetSeconds = 60;
 

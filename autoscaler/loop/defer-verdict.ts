@@ -7,7 +7,7 @@ import type { Job } from "./adapters/job";
 
 /** An update as far as decisions depend on it. */
 export type RunningUpdate = Pick<Job, "startedAt" | "isInterrupted"> & {
-  readonly order: Pick<Job["order"], "wanted" | "expected">;
+  readonly order: Pick<Job["order"], "wanted" | "expected" | "replace">;
 };
 
 /** The updates that a verdict may have to wait for. */
@@ -31,7 +31,8 @@ export interface DeferredVerdict {
 export function deferVerdict(decision: Decision, { job, lockedUntil }: CurrentUpdates, now: number): DeferredVerdict {
   const { verdict } = decision;
   if (job !== undefined) return deferForJob(decision, job, now);
-  if (!isAction(verdict) || verdict.add.length === 0 || lockedUntil <= now) return { verdict, interruptFor: [] };
+  const addsServers = verdict.kind === "replace" || (isAction(verdict) && verdict.add.length > 0);
+  if (!addsServers || lockedUntil <= now) return { verdict, interruptFor: [] };
   const retryInSeconds = secondsBetween(now, lockedUntil);
   const reason = { code: "stack-locked", decided: verdict.reason, retryInSeconds } as const;
   return { verdict: { kind: "hold", reason }, interruptFor: [] };
@@ -45,8 +46,8 @@ function deferForJob(
 ): DeferredVerdict {
   const afterUpdate = new Set(keysOf(job.order.wanted));
   const overruled = overruledRemovals(job, memory);
-  if (!isAction(verdict) || !needsUpdate(verdict, afterUpdate))
-    return { verdict, interruptFor: job.isInterrupted ? [] : overruled };
+  const mustWait = verdict.kind === "replace" || (isAction(verdict) && needsUpdate(verdict, afterUpdate));
+  if (!mustWait) return { verdict, interruptFor: job.isInterrupted ? [] : overruled };
   const addsWorkers = memory.inFlight.some((node) => afterUpdate.has(nodeKey(node)));
   const removals = memory.drains.map(nodeKey).filter((key) => !afterUpdate.has(key));
   const reasons = [

@@ -74,9 +74,10 @@ export class DryStack implements StackPort {
     return this.real.flavors();
   }
 
-  async update({ wanted }: UpdateOrder): Promise<readonly []> {
-    const text = JSON.stringify(wanted);
-    if (text !== this.lastSaid) this.say(`dry run: an update would create the worker sets ${text}.`);
+  async update({ wanted, replace }: UpdateOrder): Promise<readonly []> {
+    const text =
+      replace === undefined ? `create the worker sets ${JSON.stringify(wanted)}` : `replace ${replace.name} in place`;
+    if (text !== this.lastSaid) this.say(`dry run: an update would ${text}.`);
     this.lastSaid = text;
     return Promise.resolve([]);
   }

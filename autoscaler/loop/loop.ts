@@ -1,11 +1,11 @@
 import { messageOf, OperationError } from "../../ops/errors";
-import { updateSeconds } from "../../ops/update/update";
 import { isLabelledByAutoscaler } from "../../settings/node-holds";
 import { decide } from "../decision/decide";
 import type { LoopEvent, StepError } from "../model/events";
 import { nodeKey } from "../model/observation";
 import { policyOf, type Policy } from "../model/policy";
 import { Job, type Outcome } from "./adapters/job";
+import { updateOrder } from "./adapters/update-order";
 import { attempt, changeSwarm } from "./change-swarm";
 import { resetRequestTimes } from "./correct-memory";
 import { isOnLeader, observe, ownNodes } from "./observe";
@@ -168,6 +168,7 @@ export class Loop {
     const { stack, notify } = this.ports;
     const { active, keepsRecord, startUpdate, interruptFor } = plan;
     const { now } = readAt;
+    const order = startUpdate && updateOrder({ outputs, view }, plan, startUpdate);
     for (const event of plan.log) this.options.log(event);
     if (interruptFor.length > 0) {
       this.options.log({ code: "update-interrupted", nodes: interruptFor });
@@ -180,15 +181,7 @@ export class Loop {
     const isWritten = errors.length === 0;
     if (active && isWritten) {
       await changeSwarm(this.ports.swarm, plan, errors);
-      if (startUpdate !== undefined) {
-        const order = {
-          wanted: startUpdate,
-          expected: outputs.workerSets,
-          timeoutSeconds: updateSeconds(outputs),
-          ...(plan.steps.stopped === undefined ? {} : { stopped: plan.steps.stopped }),
-        };
-        this.job = new Job(stack, order, now, record.update === undefined);
-      }
+      if (order !== undefined) this.job = new Job(stack, order, now, record.update === undefined);
       await Promise.all(plan.events.map(async (event) => notify.scaled(event)));
     }
     if (active) await this.notifyIfBlind(plan, now);

@@ -6,6 +6,7 @@ import type { ClusterOutputs } from "../../settings/outputs";
 import type { Failure, Observation, ObservedManager, ObservedNode, Obstacle } from "../model/observation";
 import { swarmOf } from "../scheduler/swarm";
 import { fixedCores } from "./fixed-load";
+import { stackManagers } from "./observe-managers";
 import type { ClusterMetrics, SwarmView } from "./ports";
 import { withoutSurge } from "./rebalance";
 import type { AutoscalerRecord } from "./record";
@@ -73,6 +74,7 @@ export function observe(readings: Readings): Observation {
     ...(memoryRatio === undefined ? {} : { memoryRatio }),
     signals,
     managers: observedManagers(outputs, view),
+    stackManagers: stackManagers(outputs.nodes, view.nodes),
     leader: isOnLeader(view, self),
     unavailableZones,
     failures,

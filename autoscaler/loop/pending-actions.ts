@@ -6,7 +6,7 @@ import type { ScaleEvent } from "./ports";
 import type { PendingAction } from "./record";
 
 /** Number of workers that take tasks. */
-function readyWorkers({ nodes }: Observation): number {
+export function readyWorkers({ nodes }: Observation): number {
   return nodes.filter(({ state }) => state === "ready").length;
 }
 

@@ -5,8 +5,9 @@ import { findGate, type Gate } from "../model/gate";
 import type { Memory } from "../model/memory";
 import type { Observation } from "../model/observation";
 import { isAction, type Action, type Verdict } from "../model/verdict";
-import { withDrainStart } from "./correct-memory";
+import { keepReplacement, withDrainStart } from "./correct-memory";
 import { deferVerdict, type CurrentUpdates } from "./defer-verdict";
+import { managerEvents } from "./manager-events";
 import type { ScaleEvent } from "./ports";
 import { settleActions, startAction, startEvent, withoutCancelledRemovals } from "./pending-actions";
 import type { ClusterReading } from "./read-cluster";
@@ -22,6 +23,7 @@ import {
   type StartedUpdate,
 } from "./record";
 import { blockIfRefused } from "./refused-plans";
+import type { SettledUpdate } from "./settle-update";
 import { planSteps, sameSets, type Steps } from "./steps";
 import { updateGate } from "./update-gate";
 
@@ -49,7 +51,7 @@ export interface TickPlan {
 
 /** What a tick is planned from. */
 export interface TickState {
-  readonly reading: ClusterReading;
+  readonly reading: ClusterReading & Pick<SettledUpdate, "replacementError">;
   readonly observation: Observation;
   readonly decision: Decision;
   readonly updates: CurrentUpdates;
@@ -72,9 +74,9 @@ export function planTick(state: TickState): TickPlan {
   const active = keepsRecord && observation.obstacles.length === 0;
   const gate = updateGate({ ...reading, ...updates, update: record.update, holder: stored?.holder, own, now });
   const { verdict, interruptFor, accepted } = settleVerdict(state, active);
-  const memory = verdict === decision.verdict ? decision.memory : decision.memoryWithoutVerdict;
-  const { actions, events } = planEvents(state, accepted, memory);
-  const { steps, startUpdate, rebalance, replicas } = planChanges(state, active, memory);
+  const memory = nextMemory(state, verdict);
+  const { actions, events } = planEvents(state, verdict, accepted, memory);
+  const { steps, startUpdate, rebalance, replicas } = planChanges(state, active, verdict, memory);
   const logged = loggedDecisionOf(verdict, now);
   return {
     verdict,
@@ -104,20 +106,28 @@ export function planTick(state: TickState): TickPlan {
   };
 }
 
+function nextMemory({ reading, decision, updates }: TickState, verdict: Verdict): Memory {
+  const memory = verdict === decision.verdict ? decision.memory : decision.memoryWithoutVerdict;
+  return updates.job?.order.replace === undefined ? memory : keepReplacement(memory, reading.record.memory);
+}
+
 /** Plans what the tick changes in the swarm, and the update that it starts. */
 function planChanges(
   { reading, observation, decision, updates, own: { at: now } }: TickState,
   active: boolean,
+  verdict: Verdict,
   memory: Memory,
 ): Pick<TickPlan, "steps" | "startUpdate"> & {
   readonly rebalance: PlannedRebalance | undefined;
   readonly replicas: ReplicasPlan;
 } {
   const { update } = reading.record;
-  const unsettled = updates.job === undefined ? update : undefined;
+  const replacesManager = verdict.kind === "replace";
+  const unsettled = updates.job === undefined && !isManagerRemoved(decision) ? update : undefined;
   const isBlocked = !active || decision.verdict.kind === "blocked";
-  const steps = isBlocked ? noSteps : planSteps({ ...reading, observation, memory, unsettled, now });
-  const startUpdate = setsToUpdate(steps, updates, update, now);
+  const steps = isBlocked ? noSteps : planSteps({ ...reading, observation, memory, unsettled, replacesManager, now });
+  // a replacement has had its own backoff
+  const startUpdate = replacesManager ? steps.wanted : setsToUpdate(steps, updates, update, now);
   const mayRebalance = active && updates.job === undefined && startUpdate === undefined;
   return {
     steps,
@@ -127,20 +137,31 @@ function planChanges(
   };
 }
 
+/**
+ * Whether an unfinished replacement has removed a manager from the swarm. Only its next attempt finishes the update:
+ * any other would wait for the old server to join, if it still exists.
+ */
+function isManagerRemoved({ gates }: Decision): boolean {
+  const manager = findGate(gates, "manager")?.reason.manager;
+  return manager !== undefined && manager.downSeconds === undefined;
+}
+
 /** The actions that continue, including a new one, and the events of those that start or end. */
 function planEvents(
   { reading, observation, own }: TickState,
+  verdict: Verdict,
   accepted: Action | undefined,
   memory: Memory,
 ): { readonly actions: readonly PendingAction[]; readonly events: readonly ScaleEvent[] } {
   const { at: now, instance } = own;
   const known = reading.record.actions;
-  const { open, events } = settleActions(
+  const { open, events: ended } = settleActions(
     accepted ? withoutCancelledRemovals(known, accepted) : known,
     memory,
     observation,
     now,
   );
+  const events = [...ended, ...managerEvents(reading, memory, { verdict, observation, now })];
   const started = accepted && startAction(accepted, observation, `${instance}@${now}`, now);
   return started === undefined
     ? { actions: open, events }

@@ -73,6 +73,8 @@ export interface UpdateOrder {
   readonly expected: WorkerSets;
   /** Workers whose servers must be stopped, or stay so. Default: those of the last update. */
   readonly stopped?: WorkerSets;
+  /** The manager whose server it replaces in place. Default: none. */
+  readonly replace?: { readonly name: string; readonly serverUrn: string };
   readonly timeoutSeconds: number;
 }
 
@@ -101,17 +103,17 @@ export interface StackPort {
   flavors(): Promise<FlavorSizes>;
 }
 
-/** The start or the end of a scale-out or scale-in, for notifications. */
+/** The start or the end of a scale-out, a scale-in or the replacement of a manager, for notifications. */
 export interface ScaleEvent {
   /** Id of the action; its start and its end have the same. */
   readonly operation: string;
   readonly phase: "started" | "done" | "failed";
-  readonly kind: "scale-out" | "scale-in";
+  readonly kind: "scale-out" | "scale-in" | "replace";
   /** Workers before it, and after it (at its start: as planned). */
   readonly from: number;
   readonly to: number;
   readonly why: string;
-  /** By `<group>-<ordinal>`. */
+  /** Workers by `<group>-<ordinal>`, a manager by its name. */
   readonly nodes: readonly string[];
   /** From the decision to the last worker; absent at its start. */
   readonly seconds?: number;

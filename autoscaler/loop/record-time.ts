@@ -1,4 +1,4 @@
-import type { Backoff, Memory } from "../model/memory";
+import type { Backoff, ManagerMemory, Memory } from "../model/memory";
 import type { ClusterReading } from "./read-cluster";
 import type { AutoscalerRecord, Holder } from "./record";
 
@@ -88,10 +88,7 @@ type EachField<T> = { readonly [Key in keyof Required<T>]: T[Key] };
 
 function mapMemory(memory: Memory, change: Change): EachField<Memory> {
   const optional = (at: number | undefined): number | undefined => (at === undefined ? undefined : change(at));
-  const backoff = (one: Backoff): Backoff => {
-    const lastAt = change(one.lastAt);
-    return { ...one, lastAt, until: lastAt + one.until - one.lastAt };
-  };
+  const backoff = (one: Backoff): Backoff => mapBackoff(one, change);
   return {
     lastScaleOutAt: optional(memory.lastScaleOutAt),
     lastScaleInAt: optional(memory.lastScaleInAt),
@@ -116,7 +113,22 @@ function mapMemory(memory: Memory, change: Change): EachField<Memory> {
       mapValues(memory.attempts, (one) => ({ ...one, at: change(one.at), failedAt: optional(one.failedAt) })),
     quota: memory.quota && backoff(memory.quota),
     stops: memory.stops && backoff(memory.stops),
+    managers: memory.managers && mapManagers(memory.managers, change),
   };
+}
+
+function mapManagers({ lost, replacement, backoff }: ManagerMemory, change: Change): EachField<ManagerMemory> {
+  return {
+    lost: mapValues(lost, ({ since, seenAt }) => ({ since: change(since), seenAt: change(seenAt) })),
+    replacement: replacement && { ...replacement, since: change(replacement.since) },
+    backoff: backoff && mapBackoff(backoff, change),
+  };
+}
+
+/** A backoff keeps its length. */
+function mapBackoff<T extends Pick<Backoff, "lastAt" | "until">>(one: T, change: Change): T {
+  const lastAt = change(one.lastAt);
+  return { ...one, lastAt, until: lastAt + one.until - one.lastAt };
 }
 
 function mapValues<T>(values: Readonly<Record<string, T>>, change: (value: T) => T): Record<string, T> {

@@ -25,7 +25,7 @@ export type Holder = z.output<typeof holder>;
 
 const decision = z.object({
   at: z.number(),
-  kind: z.enum(["scale-out", "scale-in", "hold", "blocked"]),
+  kind: z.enum(["scale-out", "scale-in", "replace", "hold", "blocked"]),
   why: z.string(),
 });
 const loggedDecision = decision

@@ -1,6 +1,7 @@
 import type { UpdateStep } from "../../ops/pulumi/events";
 import { workerOfResource } from "../../settings/names";
 import type { ClusterOutputs } from "../../settings/outputs";
+import { withoutLastAttempt } from "../decision/memory/managers";
 import { keysOf, nodeKey, refOf, type Failure, type NodeRef } from "../model/observation";
 import type { Job, Outcome } from "./adapters/job";
 import { failuresOf, faultOf } from "./failures";
@@ -20,10 +21,24 @@ export interface SettledUpdate {
   readonly record: AutoscalerRecord;
   /** For the next observation. */
   readonly failures: readonly Failure[];
+  /** The error of an update that was to replace a manager, and failed or was refused. */
+  readonly replacementError?: string;
 }
 
 /** Returns the record after an update has ended, and the failures that the next decision must know. */
 export function settleUpdate(record: AutoscalerRecord, ended: EndedUpdate): SettledUpdate {
+  const { job, outcome } = ended;
+  const settled = settleWorkers(record, ended);
+  if (job.order.replace === undefined || outcome.kind === "done" || outcome.kind === "interrupted") return settled;
+  if (outcome.kind === "busy")
+    return { ...settled, record: { ...settled.record, memory: withoutLastAttempt(settled.record.memory) } };
+  const [message = ""] = outcome.message.split("\n");
+  // the replacement has its own backoff; its refusal must not keep workers from being added
+  const { refused } = record;
+  return { ...settled, record: { ...settled.record, refused }, replacementError: message };
+}
+
+function settleWorkers(record: AutoscalerRecord, ended: EndedUpdate): SettledUpdate {
   const { job, outcome, outputs, instance, now } = ended;
   const { update, ...rest } = record;
   const started: StartedUpdate = update ?? { instance, wanted: job.order.wanted, failures: 0, at: job.startedAt };

@@ -37,6 +37,8 @@ interface State {
   readonly memory: Memory;
   /** An update that did not succeed: the next one finishes its work. */
   readonly unsettled: StartedUpdate | undefined;
+  /** True if an update is started to replace a manager. */
+  readonly replacesManager?: boolean;
   readonly now: number;
 }
 
@@ -67,8 +69,8 @@ export function planSteps(state: State): Steps {
 }
 
 /**
- * The update that is needed, if one is: to add workers, to remove drained ones or delete stopped ones, or to finish an
- * earlier update.
+ * The update that is needed, if one is: to add workers, to remove drained ones or delete stopped ones, to replace a
+ * manager, or to finish an earlier update.
  */
 function planUpdate(
   state: State,
@@ -89,6 +91,7 @@ function planUpdate(
   const held = new Set(keysOf(workerSets));
   const off = new Set(stopped.map(nodeKey));
   const isNeeded =
+    state.replacesManager === true ||
     state.unsettled !== undefined ||
     due.some((node) => held.has(nodeKey(node))) ||
     stoppedWorkers.some((node) => !off.has(nodeKey(node))) ||

@@ -1,7 +1,7 @@
 import { zoneNames } from "../model/policy";
 import { findGate, type Gate, type GateName } from "../model/gate";
 import { keysOf, nodeKey } from "../model/observation";
-import { isAction } from "../model/verdict";
+import { isActionKind } from "../model/verdict";
 import type { BlindGate } from "./ports";
 import type { Tick } from "./tick";
 
@@ -62,7 +62,7 @@ export function skippedAction({
   verdict,
   gates,
 }: Tick): { readonly direction: "out" | "in"; readonly reason: GateName } | undefined {
-  if (isAction(verdict)) return undefined;
+  if (isActionKind(verdict.kind)) return undefined;
   const isLow = findGate(gates, "cpu-in")?.passed === true;
   const direction = gates.some(wantsOut) ? "out" : isLow ? "in" : undefined;
   if (direction === undefined) return undefined;

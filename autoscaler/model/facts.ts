@@ -1,5 +1,5 @@
 import type { FailureCause, Outage } from "./memory";
-import type { MetricsFault, NodeRef, SignalReading } from "./observation";
+import type { MetricsFault, NodeRef, SignalReading, StackManager } from "./observation";
 import type { Filter } from "../scheduler/filters";
 
 // Facts that gates and verdicts report, as codes and data; wording/ has their sentences. Ratios are from 0 to 1.
@@ -138,6 +138,36 @@ export interface UnrepairedWorker extends LostWorker {
     | { readonly code: "group-refused"; readonly cause: FailureCause; readonly retryInSeconds: number }
     /** As many workers as allowed are under repair. */
     | { readonly code: "other-repairs" };
+}
+
+/** A manager that the autoscaler may have to replace. */
+export interface LostManager {
+  readonly name: string;
+  /** Id of the entry in the swarm that is replaced. */
+  readonly id: string;
+  /** Absent if an unfinished replacement has removed the entry. */
+  readonly downSeconds?: number;
+}
+
+/** What the replacement of a lost manager waits for. */
+export type ManagerWait =
+  | { readonly code: "held"; readonly held: NonNullable<StackManager["held"]> }
+  | { readonly code: "zone"; readonly zone: Zone }
+  /** These other managers are not reachable, in maintenance, or being replaced. */
+  | { readonly code: "other-managers"; readonly names: readonly string[] }
+  /** The other managers are too few for a quorum. */
+  | { readonly code: "quorum" }
+  | { readonly code: "tolerance" }
+  | { readonly code: "backoff"; readonly attempts: number; readonly retryInSeconds: number }
+  /** Workers are being added or removed. */
+  | { readonly code: "workers" };
+
+/** The manager to replace, if there is one. Its replacement is due unless it has a `wait`. */
+export interface ManagerRepair {
+  /** Absent if managers are not replaced. */
+  readonly afterSeconds?: number;
+  readonly manager?: LostManager;
+  readonly wait?: ManagerWait;
 }
 
 /** More workers than a maximum allows: of a group, or of the cluster. */

@@ -9,6 +9,7 @@ import type {
   GroupShortfall,
   GrowthLimit,
   Imbalance,
+  ManagerRepair,
   Minimum,
   SelectionReason,
   SignalNeed,
@@ -84,6 +85,7 @@ export interface GateReasons {
     readonly held: readonly DeadWorker[];
     readonly unrepaired: readonly UnrepairedWorker[];
   };
+  manager: ManagerRepair;
   unfinished: { readonly overdue: readonly NodeRef[]; readonly deadlineSeconds: number };
   /** `isHeld`: no worker can be removed for it. */
   maximum: { readonly excess?: Excess; readonly isHeld?: boolean };

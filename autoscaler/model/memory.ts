@@ -94,6 +94,19 @@ const attempt = z
   .readonly();
 export type Attempt = z.output<typeof attempt>;
 
+/** What the replacement of managers has to remember. */
+const managerMemory = z
+  .object({
+    /** Lost managers by the id of their entry: since when, and about when they were last seen so. */
+    lost: z.record(z.string(), z.object({ since: z.number(), seenAt: z.number() }).readonly()).readonly(),
+    /** The replacement that has begun, until a manager of this name is ready. `id` is that of the old entry. */
+    replacement: z.object({ name: z.string(), id: z.string(), since: z.number() }).readonly().optional(),
+    /** Recent updates that were started to replace a manager, however they ended. None follows before `until`. */
+    backoff: z.object({ attempts: z.int(), lastAt: z.number(), until: z.number() }).readonly().optional(),
+  })
+  .readonly();
+export type ManagerMemory = z.output<typeof managerMemory>;
+
 /** The shape of the memory, to read it back. */
 export const memorySchema = z
   .object({
@@ -131,6 +144,8 @@ export const memorySchema = z
     quota: backoff.optional(),
     /** Set while no worker is requested to be stopped, because others could not be. */
     stops: backoff.optional(),
+    /** Set while a manager is lost, and after a replacement. */
+    managers: managerMemory.optional(),
   })
   .readonly();
 

@@ -72,6 +72,21 @@ export interface ObservedManager {
   readonly reachable: boolean;
 }
 
+/** A manager that the stack has, and what the swarm reports of it. */
+export interface StackManager {
+  readonly name: string;
+  readonly zone: string;
+  /** Id of its entry in the swarm; absent if it has none. A new server gets another one. */
+  readonly id?: string;
+  /**
+   * `lost`: down, and unreachable in raft. `removed`: no member of the raft group, and not ready. `unsure`: any other
+   * state between them and `ready`, such as that of a manager that joins.
+   */
+  readonly state: "ready" | "lost" | "removed" | "unsure";
+  /** How a person keeps it from being replaced. `maintenance` includes a patch. */
+  readonly held?: Hold["code"] | "protected";
+}
+
 /**
  * How an action failed. `refused` means that nothing was started (e.g. another update holds the lock); no backoff
  * follows.
@@ -124,7 +139,10 @@ export interface Observation {
   readonly memoryRatio?: number;
   /** The policy's signals by name. */
   readonly signals?: Readonly<Record<string, SignalReading>>;
+  /** The members of the raft group. */
   readonly managers: readonly ObservedManager[];
+  /** Default: none, so that no manager is replaced. */
+  readonly stackManagers?: readonly StackManager[];
   /** True if the autoscaler runs on the raft leader, or may act regardless of where it runs. */
   readonly leader: boolean;
   /** Zones that the cloud reports as unavailable. */

@@ -48,6 +48,7 @@ export interface FixedPolicy {
   readonly backoff: BackoffPolicy;
   /** A worker that goes down within this time after its join has failed, and its group is in `repairBackoff`. */
   readonly earlyLossSeconds: number;
+  /** Also between two attempts to replace a manager. */
   readonly repairBackoff: BackoffPolicy;
   /** For workers that boot only to be stopped, and cannot be. */
   readonly stopBackoff: BackoffPolicy;

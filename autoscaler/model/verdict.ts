@@ -6,6 +6,7 @@ import type {
   Demand,
   Excess,
   GrowthLimit,
+  LostManager,
   SelectionReason,
   Zone,
   ZoneSize,
@@ -30,6 +31,7 @@ export type VerdictReason =
     }
   | { readonly code: "cannot-grow"; readonly demands: readonly Demand[]; readonly limits: readonly GrowthLimit[] }
   | { readonly code: "dead-workers"; readonly workers: readonly DeadWorker[] }
+  | { readonly code: "lost-manager"; readonly manager: LostManager }
   | { readonly code: "removals-overdue"; readonly nodes: readonly NodeRef[]; readonly deadlineSeconds: number }
   | ({ readonly code: "above-maximum" } & Excess)
   | {
@@ -98,20 +100,23 @@ export interface Change {
 
 /**
  * The result of a tick. `hold`: nothing is due, or what is due has to wait. `blocked`: nothing may be done at all, and
- * somebody should look. A `scale-in` that adds as many workers as it removes moves or replaces them.
+ * somebody should look. A `scale-in` that adds as many workers as it removes moves or replaces them. `replace` is for a manager,
+ * and leaves the worker sets as they are.
  */
 export type Verdict =
   | ({ readonly kind: "scale-out" | "scale-in"; readonly reason: VerdictReason } & Change)
+  | { readonly kind: "replace"; readonly reason: Extract<VerdictReason, { code: "lost-manager" }> }
   | { readonly kind: "hold" | "blocked"; readonly reason: VerdictReason };
 export type Action = Extract<Verdict, Change>;
 
 /** Whether to add, remove or keep workers. */
 export function isAction(verdict: Verdict): verdict is Action {
-  return isActionKind(verdict.kind);
+  return verdict.kind === "scale-out" || verdict.kind === "scale-in";
 }
 
+/** Whether to change workers or a manager. */
 export function isActionKind(kind: Verdict["kind"]): boolean {
-  return kind === "scale-out" || kind === "scale-in";
+  return kind !== "hold" && kind !== "blocked";
 }
 
 /**

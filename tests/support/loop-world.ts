@@ -100,6 +100,8 @@ export class LoopWorld {
   readonly created: string[] = [];
   /** Stopped servers that were started. */
   readonly started: string[] = [];
+  /** The replacement of managers, which is part of every update; absent if a test does not need it. */
+  updateManagers: ((order: UpdateOrder, point: (what: string) => Promise<void>) => Promise<void>) | undefined;
   updates = 0;
   forced: string[] = [];
   /** Number of steps that were passed, and the step at which the process is killed. */
@@ -124,6 +126,8 @@ export class LoopWorld {
       workerGroups,
       ...(policy.autoscale === undefined ? {} : { autoscale: policy.autoscale }),
     });
+    const nodes = this.outputs.nodes.map((node) => ({ ...node, serverUrn: `urn:${node.name}` }));
+    this.outputs = { ...this.outputs, nodes };
     for (const [group, ordinals] of Object.entries(sets))
       for (const ordinal of ordinals) this.servers.set(nodeKey({ group, ordinal }), -Infinity);
     this.nodes = this.outputs.nodes.map(({ name }) => machine(name, noon - 86_400_000));
@@ -295,11 +299,8 @@ export class LoopWorld {
    * Simulates an update: create servers, wait until they are ready, remove others, write the state. A killed update
    * leaves what it did.
    */
-  private async update(
-    life: Life,
-    { wanted, expected, stopped = setsOf(this.outputs.stoppedWorkers ?? []) }: UpdateOrder,
-    signal: AbortSignal,
-  ): Promise<readonly UpdateStep[]> {
+  private async update(life: Life, order: UpdateOrder, signal: AbortSignal): Promise<readonly UpdateStep[]> {
+    const { wanted, expected, stopped = setsOf(this.outputs.stoppedWorkers ?? []) } = order;
     await this.point(life, "before an update");
     if (this.locked || this.updating) throw new BusyError("another update holds its lock");
     if (JSON.stringify(expected) !== JSON.stringify(this.outputs.workerSets))
@@ -316,6 +317,7 @@ export class LoopWorld {
     if (this.updateFault !== undefined) throw this.updateFault;
     this.updating = true;
     try {
+      if (this.updateManagers !== undefined) await this.updateManagers(order, async (what) => this.point(life, what));
       const steps: UpdateStep[] = [];
       const keys = new Set(keysOf(wanted));
       const off = keysOf(stopped).filter((key) => !keys.has(key));

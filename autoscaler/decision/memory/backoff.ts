@@ -75,7 +75,7 @@ export function countFailure(
 }
 
 /** How long the given number of failures in a row counts. */
-function backoffSeconds(policy: BackoffPolicy, failures: number): number {
+export function backoffSeconds(policy: BackoffPolicy, failures: number): number {
   return Math.min(policy.maxSeconds, policy.firstSeconds * policy.factor ** (failures - 1));
 }
 

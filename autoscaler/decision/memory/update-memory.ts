@@ -4,6 +4,7 @@ import { isDown, keysOf, nodeKey, refOf, type NodeRef } from "../../model/observ
 import type { Inputs } from "../inputs";
 import { settleAttempts } from "./attempts";
 import { updateBackoffs } from "./backoff";
+import { updateManagers } from "./managers";
 import { updateSpares, updateStops } from "./spares";
 import { downZones } from "./zone-health";
 
@@ -19,6 +20,7 @@ export function updateMemory(inputs: Inputs, memory: Memory): Memory {
   next = endDrains(inputs, next, ended, refused);
   next = updateInFlight(inputs, dropRefused(next, refused));
   next = updateBackoffs(inputs, next, failures, downZones(inputs, next.downSince));
+  next = updateManagers(inputs, next);
   next = updateStops(inputs, next, ended);
   next = updateSpares(inputs, next);
   return settleAttempts(inputs, next);

@@ -40,16 +40,17 @@ export function assessSituation(inputs: Inputs, memory: Memory): Situation {
 }
 
 /** The condition of every zone of the policy, in the policy's order, by the memory that was updated in this tick. */
-export function zoneConditions(policy: Policy, { zones }: Memory, now: number): ReadonlyMap<string, Zone> {
-  return new Map(
-    zoneNames(policy).map((name): [string, Zone] => {
-      const failure = zones[name];
-      if (failure === undefined) return [name, { name, condition: "healthy" }];
-      const { cause, until, down } = failure;
-      if (down && cause.code === "zone-down") return [name, { name, condition: "down", outage: cause.outage }];
-      return until > now
-        ? [name, { name, condition: "backoff", cause, retryInSeconds: secondsBetween(now, until) }]
-        : [name, { name, condition: "probation", cause }];
-    }),
-  );
+export function zoneConditions(policy: Policy, memory: Memory, now: number): ReadonlyMap<string, Zone> {
+  return new Map(zoneNames(policy).map((name) => [name, zoneCondition(name, memory, now)]));
+}
+
+/** The condition of any zone, also of one without workers. */
+export function zoneCondition(name: string, { zones }: Memory, now: number): Zone {
+  const failure = zones[name];
+  if (failure === undefined) return { name, condition: "healthy" };
+  const { cause, until, down } = failure;
+  if (down && cause.code === "zone-down") return { name, condition: "down", outage: cause.outage };
+  return until > now
+    ? { name, condition: "backoff", cause, retryInSeconds: secondsBetween(now, until) }
+    : { name, condition: "probation", cause };
 }

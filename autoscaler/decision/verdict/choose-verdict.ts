@@ -10,14 +10,14 @@ import type { Situation } from "../situation/situation";
 
 /** What a decision chooses: a verdict, whose change is not complete yet. */
 type Choice =
-  | { readonly kind: "hold" | "blocked"; readonly reason: VerdictReason }
+  | Exclude<Verdict, Change>
   | {
       readonly kind: "scale-out" | "scale-in";
       readonly reason: VerdictReason;
       readonly change: Omit<Change, "wanted">;
     };
 
-/** Chooses one action, or none. Scale-out comes before scale-in. */
+/** Chooses one action, or none. Scale-out comes first, then the replacement of a manager, then scale-in. */
 export function chooseVerdict(
   situation: Situation,
   scaleOut: ScaleOutPlan,
@@ -27,6 +27,7 @@ export function chooseVerdict(
   const choice =
     block(gates) ??
     addWorkers(situation, scaleOut) ??
+    replaceManager(gates) ??
     removeWorkers(scaleIn, gates) ??
     hold(situation, scaleOut, gates);
   return completeVerdict(situation, choice);
@@ -48,6 +49,12 @@ function addWorkers(situation: Situation, plan: ScaleOutPlan): Choice | undefine
     reason: { code: "workers-needed", demands, added, kept, woken, skippedZones, limits },
     change: { add: added, remove: [], keep: [...kept, ...woken] },
   };
+}
+
+function replaceManager(gates: readonly Gate[]): Choice | undefined {
+  const gate = findGate(gates, "manager");
+  const manager = gate?.passed === true ? gate.reason.manager : undefined;
+  return manager && { kind: "replace", reason: { code: "lost-manager", manager } };
 }
 
 /** The first removal that its gates allow. Removals that stop no task come first and need fewer gates. */

@@ -1,4 +1,4 @@
-import { isFailing, secondsBetween, type UnplaceableTasks } from "../../model/facts";
+import { isFailing, secondsBetween, type ManagerRepair, type UnplaceableTasks } from "../../model/facts";
 import type { Gate, GateReasons } from "../../model/gate";
 import { isDown, nodeKey } from "../../model/observation";
 import type { PendingTasks } from "../../scheduler/pending-tasks";
@@ -12,11 +12,18 @@ import { removalGates } from "./removal-gates";
 /**
  * Every gate, in the order in which `explain` shows them. They report the situation and the plans; they plan nothing.
  */
-export function evaluateGates(situation: Situation, scaleOut: ScaleOutPlan, scaleIn: ScaleInPlan): readonly Gate[] {
+export function evaluateGates(
+  situation: Situation,
+  scaleOut: ScaleOutPlan,
+  scaleIn: ScaleInPlan,
+  repair: ManagerRepair,
+): readonly Gate[] {
+  const isDue = repair.manager !== undefined && repair.wait === undefined;
   return [
     ...guards(situation),
     ...scaleOutSignals(situation, scaleOut),
     ...scaleOutGuards(situation, scaleOut),
+    { name: "manager", side: "in", role: "signal", passed: isDue, reason: repair },
     ...removalGates(situation, scaleIn),
   ];
 }

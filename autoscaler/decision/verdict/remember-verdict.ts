@@ -5,11 +5,13 @@ import { isAction, type Verdict } from "../../model/verdict";
 import { isFlap } from "../cooldowns";
 import { zoneOf } from "../inputs";
 import { withAttempts } from "../memory/attempts";
+import { withReplacement } from "../memory/managers";
 import type { Situation } from "../situation/situation";
 
 /** The memory once the verdict is carried out. If the action is refused, the failure `refused` reverts this. */
 export function rememberVerdict(situation: Situation, verdict: Verdict): Memory {
   const { memory, now, pending } = situation;
+  if (verdict.kind === "replace") return withReplacement(situation, memory, verdict.reason.manager);
   if (!isAction(verdict)) return memory;
   const { add, remove, keep, kind, reason } = verdict;
   const gone = new Set(remove.map(nodeKey));

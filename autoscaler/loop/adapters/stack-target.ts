@@ -72,12 +72,13 @@ export class StackTarget implements StackPort {
     return version === settings.version ? settings.text : undefined;
   }
 
-  async update({ timeoutSeconds, ...sets }: UpdateOrder, signal: AbortSignal): Promise<readonly UpdateStep[]> {
+  async update({ timeoutSeconds, replace, ...sets }: UpdateOrder, signal: AbortSignal): Promise<readonly UpdateStep[]> {
     const { environment, onPulumiOutput } = this.options;
     try {
       return await runUpdate({
         place: this.place,
         ...sets,
+        ...(replace === undefined ? {} : { replace: replace.serverUrn }),
         asDeployed: true,
         deployedSettings: await this.settingsReadAhead(),
         environment,

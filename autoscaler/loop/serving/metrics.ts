@@ -70,6 +70,11 @@ export class LoopMetrics {
     "Workers that were requested and did not join, or went down soon after, by reason",
     ["reason"],
   );
+  private readonly replacements = this.counter(
+    "manager_replacements_total",
+    "Replacements of managers that started and that are done, and attempts that failed",
+    ["phase"],
+  );
   private readonly errors = this.counter("errors_total", "Ticks that failed (loop), and steps of ticks", ["type"]);
   private readonly duration = new Histogram({
     name: "swarm_autoscaler_function_duration_seconds",
@@ -88,7 +93,8 @@ export class LoopMetrics {
   constructor() {
     collectDefaultMetrics({ register: this.registry });
     // an alert on an increase needs a series that starts at 0
-    for (const verdict of ["scale-out", "scale-in", "hold", "blocked"]) this.decisions.inc({ verdict }, 0);
+    for (const verdict of ["scale-out", "scale-in", "replace", "hold", "blocked"]) this.decisions.inc({ verdict }, 0);
+    for (const phase of ["started", "done", "failed"]) this.replacements.inc({ phase }, 0);
     for (const reason of [...updateFailures, "refused", "join-deadline", "went-down"]) this.failed.inc({ reason }, 0);
     for (const type of ["loop", "step"]) this.errors.inc({ type }, 0);
     this.active.set(0);
@@ -129,6 +135,7 @@ export class LoopMetrics {
     for (const { kind, nodes } of failures) this.failed.inc({ reason: kind }, nodes.length);
     if (change?.kind === "scale-out") this.scaledOut.inc({ reason: scaleOutReason(tick) }, change.add.length);
     for (const { because } of change?.remove ?? []) this.scaledIn.inc({ reason: because });
+    for (const { kind, phase } of tick.events) if (kind === "replace") this.replacements.inc({ phase });
     const held = skippedAction(tick);
     if (held !== undefined) this.skipped.inc({ ...held });
     if (observation !== undefined) this.paused.set(observation.obstacles.some(({ code }) => code === "paused") ? 1 : 0);

@@ -54,7 +54,7 @@ export const statusStyle = `
     padding: .6rem .9rem;
     margin: .9rem 0;
   }
-  .verdict.scale-out {
+  .verdict.scale-out, .verdict.replace {
     border-color: var(--bad);
   }
   .verdict.scale-in {

@@ -18,6 +18,7 @@ import {
 } from "./facts";
 import { barClause, causeClause, passingClause } from "./failures";
 import { are, count, firstOf, list, names, percent, seconds } from "./format";
+import { managerRepairClause } from "./managers";
 
 /** A gate for people: what is the case, and what the gate needs. `value; needs` reads as one sentence. */
 export interface GateText {
@@ -108,6 +109,13 @@ const texts: { readonly [Name in GateName]: (reason: GateReasons[Name]) => GateT
             ...(unrepaired.length === 0 ? [] : [list(unrepaired, unrepairedClause)]),
           ].join(", "),
     needs: "workers that did not join, or stay down, are removed",
+  }),
+  manager: (repair) => ({
+    value: managerRepairClause(repair),
+    needs:
+      repair.afterSeconds === undefined
+        ? "settings.autoscale.repairManagerAfterSeconds turns this on"
+        : `a manager is replaced after ${seconds(repair.afterSeconds)}`,
   }),
   unfinished: ({ overdue, deadlineSeconds }) => ({
     value: overdue.length === 0 ? "no removal is overdue" : `the removal of ${names(overdue)} is overdue`,

@@ -12,6 +12,7 @@ import {
 } from "./facts";
 import { firstOf, list, names, percent, seconds, sentence } from "./format";
 import { gateClause, gateText, lowLoadClause } from "./gates";
+import { lostManagerClause } from "./managers";
 
 type ReasonOf<Code extends VerdictReason["code"]> = Extract<VerdictReason, { code: Code }>;
 
@@ -41,14 +42,10 @@ function clausesOf(reason: VerdictReason): readonly string[] {
       return [loadClause(reason.load), "no more workers are needed"];
     case "removal-held":
       return removalHeld(reason);
-    case "load-in-range": {
-      const { ratio, windowSeconds, scaleOutThreshold, scaleInThreshold } = reason;
-      return [
-        `average CPU is ${percent(ratio)} over ${seconds(windowSeconds)}`,
-        `workers are added above ${percent(scaleOutThreshold)}, ` +
-          `and removed if the others stay below ${percent(scaleInThreshold)}`,
-      ];
-    }
+    case "load-in-range":
+      return loadInRange(reason);
+    case "lost-manager":
+      return [lostManagerClause(reason.manager), "a new server replaces it"];
     case "dead-workers":
     case "removals-overdue":
     case "above-maximum":
@@ -58,6 +55,15 @@ function clausesOf(reason: VerdictReason): readonly string[] {
     default:
       return loopClauses(reason);
   }
+}
+
+function loadInRange(reason: ReasonOf<"load-in-range">): readonly string[] {
+  const { ratio, windowSeconds, scaleOutThreshold, scaleInThreshold } = reason;
+  return [
+    `average CPU is ${percent(ratio)} over ${seconds(windowSeconds)}`,
+    `workers are added above ${percent(scaleOutThreshold)}, ` +
+      `and removed if the others stay below ${percent(scaleInThreshold)}`,
+  ];
 }
 
 function removalHeld({ signal, guard }: ReasonOf<"removal-held">): readonly string[] {

@@ -122,6 +122,7 @@ describe("decide, when it may not act", () => {
       "quota",
       "room",
       "cooldown-out",
+      "manager",
       "dead",
       "unfinished",
       "maximum",

@@ -36,6 +36,11 @@ const full = (at: number): AutoscalerRecord => {
       attempts: { web: { nodes: ["az1-1"], at, failedAt: at } },
       quota: backoff,
       stops: backoff,
+      managers: {
+        lost: { old: { since: at, seenAt: at } },
+        replacement: { name: "manager", id: "old", since: at },
+        backoff: { attempts: 1, lastAt: at, until: at + 60_000 },
+      },
     },
     update: { instance: "one", wanted: {}, failures: 0, at },
     refused: { at, removes: true, message: "" },

@@ -45,13 +45,17 @@ class TestStack {
     writeFileSync(join(this.backend, ".pulumi", "stacks", "swarm", file), text);
   }
 
+  get calls(): readonly string[] {
+    return this.project.calls();
+  }
+
   get reads(): number {
     return this.count("stack output");
   }
 
   /** How many of Pulumi's calls so far begin with these words. */
   count(words: string): number {
-    return this.project.calls().filter((call) => call.startsWith(words)).length;
+    return this.calls.filter((call) => call.startsWith(words)).length;
   }
 
   async name(fresh = false): Promise<string> {
@@ -138,6 +142,14 @@ describe("StackTarget", () => {
     stack.setState("second", "22");
     await update();
     expect([stack.count("up "), stack.count("config refresh")]).to.deep.equal([2, 2]);
+  });
+
+  it("replaces a manager by the URN of its server, with the settings of the last update", async () => {
+    const stack = new TestStack();
+    const replace = { name: "test-manager-az2-0", serverUrn: "urn:server" };
+    await stack.target.update({ wanted: {}, expected: {}, replace, timeoutSeconds: 60 }, new AbortController().signal);
+    expect(stack.calls.find((call) => call.startsWith("up "))).to.include(" --replace urn:server ");
+    expect(stack.count("config refresh")).to.equal(1);
   });
 
   describe("with a cloud", () => {

@@ -48,6 +48,7 @@ const texts: { readonly [Name in GateName]: readonly [GateReasons[Name], string]
     "the cluster is at its maximum of 5 workers, including az2-1, which is being removed; workers are added up to the maximum of their group, and 5 in the cluster",
   ],
   "cooldown-out": [{ cooldownSeconds: 60 }, "there was no scale-out or join; the cooldown for CPU load is 60 s"],
+  manager: [{}, "managers are not replaced; settings.autoscale.repairManagerAfterSeconds turns this on"],
   dead: [
     {
       removable: [],
