@@ -2,8 +2,10 @@ import { expect } from "chai";
 import { withManager } from "../../ops/connection/managers";
 import { isReachable, listNodes } from "../../ops/swarm/nodes";
 import type { ClusterOutputs } from "../../settings/outputs";
-import { killPulumi, nameOf, secondsUntilHeld } from "./support/faults";
+import { Autoscaler } from "./support/autoscaler";
+import { killPulumi, nameOf, secondsUntilHeld, waitForLeader } from "./support/faults";
 import { servers } from "./support/lab";
+import { signalServers } from "./support/power";
 import { say } from "./support/run";
 import { labConfiguration, LabStack, type Configuration } from "./support/stack";
 import { endWithCluster, startOnNewCloud, reportFailures } from "./support/suite";
@@ -50,6 +52,48 @@ describe("edits of the managers and zones of a running cluster", () => {
   };
 
   startOnNewCloud();
+
+  it("has the autoscaler replace a follower that lost its power", async () => {
+    // no monitoring: the replacement needs no metrics
+    const undo = cluster.editConfig((config) => {
+      config["swarm:autoscale"] = { repairManagerAfterSeconds: 60 };
+    });
+    await cluster.up();
+    outputs = await cluster.outputs();
+    const { access, demoUrl = "" } = outputs;
+    const leader = await waitForLeader(access);
+    // the last one, because the first holds the ingress address
+    const { name } = access.managers.findLast((manager) => manager.name !== leader) ?? expect.fail("no follower");
+    const before = await servers();
+    // nothing listens there, so a tick does not wait for SSH to the dead manager
+    const autoscaler = new Autoscaler(cluster, ["--prometheus=http://127.0.0.1:9"]);
+    try {
+      const tally = await underTraffic(demoUrl, `the replacement of ${name}`, async () => {
+        await signalServers([name], "SIGKILL");
+        const begun = Date.now();
+        const { at, why } = await autoscaler.waitForDecision(
+          "a replacement",
+          15,
+          ({ verdict }) => verdict === "replace",
+        );
+        expect(why).to.include(`${name} has been down and unreachable`);
+        await autoscaler.waitForDecision(`a new ${name}`, 40, ({ events }) =>
+          events.some(({ phase }) => phase !== "started"),
+        );
+        const phases = autoscaler.decisions.flatMap(({ events }) => events.map(({ phase }) => phase));
+        expect(phases, autoscaler.output.slice(-4000)).to.deep.equal(["started", "done"]);
+        const since = (then: number): number => Math.round((then - begun) / 1000);
+        say(`${name}: decided ${since(at)} s after the loss of power, replaced after ${since(Date.now())} s`);
+      });
+      expect(failures(tally), tally.report).to.be.at.most(maxFailures);
+    } finally {
+      await autoscaler.stop();
+    }
+    const created = (await servers()).filter(({ id }) => !before.some((old) => old.id === id));
+    expect(created.map((server) => server.name)).to.deep.equal([name]);
+    await consistsOf(["az1-0", "az2-0", "az3-0"], ["az1-0", "az2-0", "az3-0"]);
+    undo();
+  });
 
   it("grows from three managers to five, and replaces none", async () => {
     await cluster.up();

@@ -14,13 +14,14 @@ const node = z.object({ group: z.string(), ordinal: z.int() });
 /** A line of what `swarmctl autoscaler run` prints. */
 const line = z.object({
   at: z.iso.datetime().transform((text) => Date.parse(text)),
-  verdict: z.enum(["scale-out", "scale-in", "hold", "blocked"]),
+  verdict: z.enum(["scale-out", "scale-in", "replace", "hold", "blocked"]),
   topic: z.string(),
   why: z.string(),
   active: z.boolean(),
   add: z.array(node).default([]),
   remove: z.array(node).default([]),
   keep: z.array(node).default([]),
+  events: z.array(z.object({ phase: z.enum(["started", "done", "failed"]) })).default([]),
   failures: z.array(z.object({ kind: z.string(), message: z.string() })).default([]),
   errors: z.array(z.string()).default([]),
   seconds: z.number(),
