@@ -1,7 +1,7 @@
 import type { DockerNode } from "../../../ops/connection/docker";
 import { withManager } from "../../../ops/connection/managers";
 import { listNodes, whyNotReady } from "../../../ops/swarm/nodes";
-import { isJob, listRunningTasks, listServices, type SwarmTask } from "../../../ops/swarm/services";
+import { isJob, listRunningTasks, listServices, type SwarmService, type SwarmTask } from "../../../ops/swarm/services";
 import type { ClusterAccess, ClusterOutputs } from "../../../settings/outputs";
 import { waitForLeader, nameOf, runningOn, secondsUntil, secondsUntilSwarm } from "../support/faults";
 import type { LabStack } from "../support/stack";
@@ -33,12 +33,16 @@ export async function untilWhole({ access, nodes }: ClusterOutputs): Promise<voi
       const own = entries.filter((entry) => nameOf(entry) === name);
       return whyNotReady(role, own) === undefined;
     });
-    return isReady && (await listServices(manager)).every((service) => isJob(service) || isComplete(service));
+    if (!isReady) return false;
+    const [services, tasks] = await Promise.all([listServices(manager), runningTasks(manager)]);
+    return services.every((service) => isJob(service) || isComplete(service, tasks));
   });
 }
 
-function isComplete({ ServiceStatus: status }: Awaited<ReturnType<typeof listServices>>[number]): boolean {
-  return status !== undefined && status.RunningTasks === status.DesiredTasks;
+/** Docker's own count of running tasks includes those that a node had before it died, until the node reports on them. */
+function isComplete({ ID, ServiceStatus: status }: SwarmService, running: readonly SwarmTask[]): boolean {
+  const own = running.filter(({ ServiceID }) => ServiceID === ID).length;
+  return own === status?.DesiredTasks && own === status.RunningTasks;
 }
 
 async function runningTasks(manager: DockerNode, service?: string): Promise<readonly SwarmTask[]> {
