@@ -148,9 +148,16 @@ function needsNoTask({ Spec: { Mode }, ServiceStatus }: SwarmService): boolean {
   return Mode.GlobalJob === undefined ? Mode.Replicated?.Replicas === 0 : desired === 0 && completed > 0;
 }
 
-/** Returns how many tasks of a service run, if that is too few or none should run. */
-export function missingTasks({ Spec, ServiceStatus }: SwarmService): string | undefined {
-  const { RunningTasks: running = 0, DesiredTasks: desired = 0 } = ServiceStatus ?? {};
+/**
+ * Returns how many tasks of a service run, if that is too few or none should run.
+ *
+ * @param running default: Docker's count, which includes the old tasks of nodes that are down.
+ */
+export function missingTasks(
+  { Spec, ServiceStatus }: SwarmService,
+  running = ServiceStatus?.RunningTasks ?? 0,
+): string | undefined {
+  const desired = ServiceStatus?.DesiredTasks ?? 0;
   return desired > 0 && running >= desired ? undefined : `${Spec.Name}: ${running} of ${desired} tasks run`;
 }
 

@@ -22,7 +22,8 @@ export const serviceChecks: readonly Check[] = [
     evaluate: ({ swarm }) =>
       problemsOr(
         swarm.services.filter(wantsTasks).flatMap((service) => {
-          const saw = missingTasks(service);
+          const own = swarm.tasks.filter(({ ServiceID }) => ServiceID === service.ID);
+          const saw = missingTasks(service, own.filter(({ Status }) => Status.State === "running").length);
           return saw === undefined ? [] : [{ saw, mend: `docker service ps --no-trunc ${service.Spec.Name}` }];
         }),
         "all run",

@@ -156,7 +156,8 @@ const rows: readonly (readonly [check: string, facts: Partial<Facts>, saw: strin
   ],
   [
     "tasks",
-    service({ ServiceStatus: { RunningTasks: 2, DesiredTasks: 3 } }),
+    // Docker still counts three: the task of a node that is down stays "running", although it is no longer wanted
+    swarm({ tasks: healthy.swarm.tasks.slice(1) }),
     "traefik_traefik: 2 of 3 tasks run",
     "docker service ps --no-trunc traefik_traefik",
   ],
