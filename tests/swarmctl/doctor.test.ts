@@ -138,7 +138,7 @@ describe("swarmctl doctor", () => {
     expect(stdout)
       .to.match(/^STATUS +CHECK +FOUND\nok +managers +prod-swarm-alpha-manager-az1-0, /)
       .and.to.match(/\nok +test-alert +it arrived after \d+ s\n/)
-      .and.to.match(/\nprod-swarm-alpha: healthy \(ok: \d+, fault: 0, advice: 0, skipped: 7\)\n$/);
+      .and.to.match(/\nprod-swarm-alpha: healthy \(ok: \d+, fault: 0, advice: 0, skipped: 8\)\n$/);
     expect(stdout).not.to.match(/PRIVATE|SWMTKN/);
     expect(code).to.equal(0);
   });

@@ -23,7 +23,13 @@ const flight = { group: "az2", ordinal: 1, zone: "az2", since: ago(20) };
 
 describe("updateMemory", () => {
   it("changes nothing if nothing is new", () => {
-    expect(updated({})).to.deep.equal({ ...emptyMemory, groups: undefined, quota: undefined, stops: undefined });
+    expect(updated({})).to.deep.equal({
+      ...emptyMemory,
+      groups: undefined,
+      managers: undefined,
+      quota: undefined,
+      stops: undefined,
+    });
   });
 
   it("counts a failure once", () => {
