@@ -50,12 +50,18 @@ describe("the keys of a swarm, with real engines", () => {
   };
   const untilLocked = (name: string): Promise<unknown> =>
     until(`${name} to be locked`, async () => (await engines.run(name, state)) === "locked");
-  const allReady = (): Promise<unknown> =>
-    until("three managers", async () =>
-      /^(Ready (Leader|Reachable)\n?){3}$/.test(
-        await engines.run("m1", "docker node ls --format '{{.Status}} {{.ManagerStatus}}'"),
-      ),
+  const allReady = async (): Promise<void> => {
+    let table = "";
+    const logs = (): string => names.map((name) => `--- ${name}\n${engines.output(name)}`).join("\n");
+    await until(
+      "three managers",
+      async () => {
+        table = await engines.run("m1", "docker node ls --format '{{.Status}} {{.ManagerStatus}}'");
+        return /^(Ready (Leader|Reachable)\n?){3}$/.test(table);
+      },
+      { details: () => `\n${table}\n${logs()}` },
     );
+  };
 
   before(async () => {
     await engines.startAll(names);
