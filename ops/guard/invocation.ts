@@ -1,3 +1,5 @@
+import { findPulumi } from "../pulumi/find-pulumi";
+
 /** The command line of the Pulumi process that runs the update. */
 export interface Invocation {
   /** The verb, e.g. "up" or "destroy". Absent if there is none. */
@@ -90,6 +92,11 @@ export function readInvocation(args: readonly string[]): Invocation {
   }
   const [verb] = others;
   return { flags, ...(verb === undefined ? {} : { verb }), ...(configFile === undefined ? {} : { configFile }) };
+}
+
+/** Reads the command line of the Pulumi that runs this program. It is empty if there is no such process. */
+export async function ownInvocation(): Promise<Invocation> {
+  return readInvocation((await findPulumi(process.ppid))?.args ?? []);
 }
 
 function takeShort(letters: string, take: (name: string, given: string | undefined) => void): void {

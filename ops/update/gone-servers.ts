@@ -1,8 +1,7 @@
 import { OperationError } from "../errors";
-import { readInvocation, updatesAll } from "../guard/invocation";
+import { ownInvocation, updatesAll } from "../guard/invocation";
 import { OpenStack } from "../openstack/client";
 import { existsOnCloud } from "../openstack/cloud-kinds";
-import { findPulumi } from "../pulumi/find-pulumi";
 import { isInitialized, serversIn } from "../stack-state/state";
 import type { Preparation } from "./preparation";
 
@@ -23,7 +22,7 @@ export async function refuseGoneServers({
     return id === undefined ? [] : [{ id, name: typeof name === "string" ? name : id }];
   });
   if (servers.length === 0 || isInitialized(state, cluster)) return;
-  if (!updatesAll(readInvocation((await findPulumi(process.ppid))?.args ?? []))) return;
+  if (!updatesAll(await ownInvocation())) return;
   const cloud = await OpenStack.open(environment);
   const found = await Promise.all(servers.map(async ({ id }) => existsOnCloud(cloud, "server", id)));
   const gone = servers.filter((_, index) => found[index] === false).map(({ name }) => name);

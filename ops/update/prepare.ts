@@ -7,11 +7,10 @@ import { desiredFromState } from "../swarm/desired-swarm";
 import { tryOnce, withManager } from "../connection/managers";
 import { messageOf } from "../errors";
 import { guardUpdate, PlanRefusedError } from "../guard/guard-update";
-import { readInvocation, updatesAll } from "../guard/invocation";
+import { ownInvocation, updatesAll } from "../guard/invocation";
 import { endWithUpdate, isNested } from "../guard/nested-preview";
 import { serverType } from "../resource-types";
 import { isBehindJournal, refuseToIgnoreJournal } from "../stack-state/journal";
-import { findPulumi } from "../pulumi/find-pulumi";
 import { endWithPulumi } from "../pulumi/end-with";
 import { recordLockHolder } from "../stack-state/locks";
 import { leavingManagers } from "../stack-state/managers";
@@ -149,8 +148,7 @@ function errorOf(subject: string, step: PromiseSettledResult<unknown>): string[]
 async function managersToRetire({ state, kept }: Preparation): Promise<LeavingManager[]> {
   const leaving = leavingManagers(state, kept.nodes);
   if (leaving.length === 0) return [];
-  const pulumiProcess = await findPulumi(process.ppid);
-  if (!updatesAll(readInvocation(pulumiProcess?.args ?? []))) return [];
+  if (!updatesAll(await ownInvocation())) return [];
   say(`${leaving.map(({ name }) => name).join(", ")}: leaving the swarm as soon as all other managers are in it.`);
   return leaving;
 }
